@@ -5,6 +5,8 @@
 /** The response of `/info`. */
 export interface EngineInfo {
   readonly ServerVersion: string;
+  /** The engine's clock, in ISO format. */
+  readonly SystemTime?: string;
   /** The commit from which the engine's containerd was built. Empty for a Linux distribution's build. */
   readonly ContainerdCommit?: { readonly ID: string };
   readonly Swarm?: {
@@ -13,6 +15,9 @@ export interface EngineInfo {
     readonly NodeID?: string;
     readonly ControlAvailable?: boolean;
     readonly Error?: string;
+    /** The managers that the node knows, with their `ip:port`. */
+    readonly RemoteManagers?: readonly { readonly NodeID: string; readonly Addr: string }[] | null;
+    /** Has an ID only on a manager that has a leader. */
     readonly Cluster?: { readonly ID: string; readonly RootRotationInProgress?: boolean } | null;
   };
 }

@@ -7,6 +7,7 @@ import { printable } from "../../components/common/advice";
 import type { Problem } from "../../components/common/problem";
 import { type Inventory, parseInventory } from "../remote/inventory";
 import type { Ssh } from "../remote/ssh";
+import { parseEngineInfo, quotable } from "./engine-info";
 import type { EngineInfo } from "./engine-objects";
 import { parseTaskSockets, type TaskView } from "./listeners";
 import { parseUsage, type Usage } from "./usage";
@@ -30,21 +31,33 @@ const SECONDS = 120;
 /** Begins the error of a host that has accepted the login, but has not run the script. */
 export const COMMAND_REFUSED = "the login succeeded, but no command ran";
 
-/** The systemd unit of a Docker engine that cannot start. */
+/** The systemd unit of a Docker engine that does not run. */
 export interface EngineUnit {
-  readonly state: "failed" | "masked";
+  readonly state: "failed" | "masked" | "stopped";
   /** The error with which Docker last ended. */
   readonly error: string;
   /** The functions in the stack trace of that error, if Docker has panicked. */
   readonly stack: string;
 }
 
+/** A problem that components/scripts/shared/disk-problems.sh has found. */
+export interface HostProblem extends Problem {
+  /** The first word of the problem's key, such as `space`, `inodes` or `mount`. */
+  readonly kind?: string;
+}
+
 /** The state of a host, as it was found over SSH. */
 export interface HostView {
   /** Missing if the Docker engine does not respond. */
   readonly engine?: EngineInfo;
-  /** Set if the Docker engine does not respond because its unit cannot start. */
+  /** Set if the Docker engine does not respond because its unit does not run. */
   readonly engineUnit?: EngineUnit;
+  /** Whether the engine responds to `/version`. An engine that waits for the swarm's leader may not respond to `/info`. */
+  readonly isEngineUp?: boolean;
+  /** For how long Docker has run, or the host if Docker does not run. Missing if Docker keeps crashing. */
+  readonly runningSeconds?: number;
+  /** How many seconds the clocks of the host and of its engine are ahead of this machine's clock. */
+  readonly clockOffsets?: { readonly host?: number; readonly engine?: number };
   /** The folder in which Docker stores its data. */
   readonly dataRoot?: string;
   /** What the host has lost of the settings with which Docker lets containers connect to the outside. */
@@ -58,7 +71,9 @@ export interface HostView {
   /** The host's block volumes. `share` is missing for a volume that is not mounted. */
   readonly mounts: readonly { readonly folder: string; readonly share?: Share }[];
   /** The problems of its disks and backups. */
-  readonly problems: readonly Problem[];
+  readonly problems: readonly HostProblem[];
+  /** What a file system that Docker needs has run out of. */
+  readonly fullDisk?: "space" | "inodes";
   /** The IDs of the containers in which the kernel has killed a process for lack of memory. */
   readonly outOfMemory: readonly string[];
   /** The total and the available memory. */
@@ -68,15 +83,21 @@ export interface HostView {
   /** By the ID of the container. */
   readonly usage: ReadonlyMap<string, Usage>;
   readonly inventory: Inventory;
+  /** Whether the engine has listed its volumes. Otherwise `inventory` is empty, although the host may have volumes. */
+  readonly hasListedVolumes?: boolean;
   /**
    * What is wrong with the host's provisioning, worded to follow the node's name in a message: "has not finished its first
    * boot ...". Empty if the host is fully provisioned.
    */
   readonly lacking: string;
+  /** Whether `lacking` describes the loss of this package's own firewall rules. */
+  readonly isUnguarded?: boolean;
   /** Whether the host has all parts of the tunnel for encrypted overlay networks. */
   readonly hasTunnel?: boolean;
   /** The period in which the node's certificate is valid. Missing if it has none. */
   readonly certificate?: { readonly from: Date; readonly to: Date };
+  /** Whether the certificate's file has other content than a certificate. */
+  readonly isCertificateDamaged?: boolean;
 }
 
 /** The total and the free amount of a resource: bytes of a disk or of memory. */
@@ -87,6 +108,7 @@ export interface Share {
 
 /** Runs inspect.sh on a node, and parses the state of its Docker engine, disks, memory and containers. */
 export async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
+  const startedAt = Date.now();
   const { code, stdout: printed, stderr } = await ssh.bash(name, SCRIPT, [name], { seconds: SECONDS });
   // A shell such as nologin explains itself on stdout.
   if (code !== 0) throw new Error(`${COMMAND_REFUSED}: ${lastLine(stderr) || lastLine(printed)}`);
@@ -100,12 +122,22 @@ export async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
       .filter(Boolean)
       .map(line => line.trim().split(/\s+/));
 
-  const text = (key: string) => printable(fields.get(key) ?? "");
+  const text = (key: string) => quotable(fields.get(key) ?? "");
+  const number = (key: string) => finite(parseInt(fields.get(key) ?? "", 10));
+  const offsetOf = (ms: number) => finite(Math.round((ms - startedAt) / 1000));
   const unitState = fields.get("engine-unit") as EngineUnit["state"] | undefined;
 
   const pem = Buffer.from(fields.get("certificate") ?? "", "base64").toString();
+  const certificate = validityPeriod(pem);
+  const engine = parseEngineInfo(fields.get("info") ?? "");
   return {
-    engine: json(fields, "info") as EngineInfo | undefined,
+    engine,
+    isEngineUp: fields.has("version"),
+    runningSeconds: number("running-seconds"),
+    clockOffsets: {
+      host: offsetOf(1000 * (number("time") ?? NaN)),
+      engine: offsetOf(Date.parse(engine?.SystemTime ?? "")),
+    },
     engineUnit: unitState && { state: unitState, error: text("engine-error"), stack: text("engine-stack") },
     dataRoot: text("data-root"),
     lostRules: fields.get("lost-rules") as HostView["lostRules"],
@@ -116,20 +148,22 @@ export async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
       folder,
       ...(kib.length > 0 ? { share: fromKib(kib) } : {}),
     })),
-    // The last two fields of a `problem` line are the description and the fix.
-    problems: [...printed.matchAll(/^problem\t.*\t(.*)\t(.*)/gm)].map(([, what = "", todo = ""]) => ({
-      about: name,
-      what,
-      todo,
-    })),
+    // A `problem` line has a key, the description and the fix.
+    problems: [...printed.matchAll(/^problem\t(\w*).*\t(.*)\t(.*)/gm)].map(
+      ([, kind, what = "", todo = ""]) => ({ kind, about: name, what, todo }),
+    ),
+    fullDisk: (text("full-disk") || undefined) as HostView["fullDisk"],
     outOfMemory: rows("out-of-memory").flat(),
     memory: share("memory"),
     tasks: parseTaskSockets(fields.get("tasks") ?? ""),
     usage: parseUsage(printed),
     inventory: parseInventory(printed),
+    hasListedVolumes: fields.has("volumes"),
     lacking: fields.get("lacking") ?? "",
+    isUnguarded: fields.has("unguarded"),
     hasTunnel: fields.has("tunnel"),
-    ...(pem === "" ? {} : { certificate: validityPeriod(new X509Certificate(pem)) }),
+    certificate,
+    isCertificateDamaged: pem !== "" && !certificate,
   };
 }
 
@@ -148,11 +182,17 @@ function parseFields(printed: string): ReadonlyMap<string, string> {
   return new Map(lines.map(line => [line.split("\t", 1)[0] ?? "", line.slice(line.indexOf("\t") + 1)]));
 }
 
-function json(fields: ReadonlyMap<string, string>, name: string): unknown {
-  const text = fields.get(name);
-  return text ? JSON.parse(text) : undefined;
+function finite(value: number): number | undefined {
+  return Number.isFinite(value) ? value : undefined;
 }
 
-function validityPeriod({ validFrom, validTo }: X509Certificate): { from: Date; to: Date } {
-  return { from: new Date(validFrom), to: new Date(validTo) };
+/** Returns the period in which a certificate is valid, or `undefined` if the text is not a certificate. */
+function validityPeriod(pem: string): HostView["certificate"] {
+  try {
+    const { validFrom, validTo } = new X509Certificate(pem);
+    const period = { from: new Date(validFrom), to: new Date(validTo) };
+    return Number.isNaN(period.to.getTime() - period.from.getTime()) ? undefined : period;
+  } catch {
+    return undefined;
+  }
 }

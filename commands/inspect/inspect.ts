@@ -7,7 +7,9 @@ import type { Cluster } from "../pulumi/cluster";
 import { type Ssh, TOO_SLOW } from "../remote/ssh";
 import { addContainerChecks } from "./containers";
 import { type HostView, inspectHost } from "./host";
-import { type Inspected, inspected, querySwarm, type SwarmView } from "./swarm";
+import { hasLeader, viewOf, workingManagers } from "./membership";
+import { type Probe, probeNetwork } from "./network";
+import { type Inspected, inspected, queryManager, querySwarm, type SwarmView } from "./swarm";
 
 /** The number of hosts that are inspected in parallel. */
 const AT_A_TIME = 24;
@@ -17,6 +19,8 @@ const AT_A_TIME = 24;
  */
 const SLOW_HOST_TIMEOUT_MS = 15_000;
 const SLOWER = 3;
+/** A host that runs a command within this time is not overloaded. */
+const LOGIN_SECONDS = 5;
 
 /** The results of inspecting a cluster's swarm and hosts. */
 export interface ClusterView {
@@ -25,12 +29,14 @@ export interface ClusterView {
   readonly controlError?: string;
   /** The inspection result of each host, keyed by node name. */
   readonly hosts: ReadonlyMap<string, Inspected<HostView>>;
+  /** Which managers each node reaches, by node name. Only the nodes that do not work are probed. */
+  readonly probes?: ReadonlyMap<string, Probe>;
 }
 
 interface InspectOptions {
   /** Whether the manager also requests each page, with its scripts and styles. */
   readonly checksAssets?: boolean;
-  /** Gets the state of the swarm as soon as it is known. */
+  /** Gets the state of the swarm as soon as it is known, and again if another manager's view replaces it. */
   readonly onSwarm?: (swarm: SwarmView) => void;
 }
 
@@ -48,11 +54,12 @@ export async function inspectCluster(
   setMaxListeners(0, done.signal);
   const ssh = access.until(done.signal);
   // Query the managers. If none responds, `swarmResponded` stays pending, so the timeout below never starts.
-  const { control, first: firstResponse } = querySwarm(cluster, ssh, {
+  const request = {
     action: "status",
     checks_assets: checksAssets,
     node_ids: nodeIdsByAddress(cluster),
-  });
+  } as const;
+  const { control, first: firstResponse } = querySwarm(cluster, ssh, request);
   const swarmResponded = firstResponse.then(result =>
     "view" in result ? onSwarm?.(result.view) : new Promise(() => undefined),
   );
@@ -72,29 +79,89 @@ export async function inspectCluster(
   const endpoint = Promise.race([control, errorAfterTimeout(startedAt, "it did not respond in time")]);
   try {
     // Inspect the hosts, and then collect the managers' results.
-    const hosts = await eachOf(cluster.nodes, AT_A_TIME, async ({ name }) => {
-      const host = await Promise.race([
-        inspected(inspectHost(ssh, name)),
-        errorAfterTimeout(Date.now(), TOO_SLOW),
-      ]);
+    const results = await eachOf(cluster.nodes, AT_A_TIME, async ({ name }) => {
+      const host = await inspectUnlessOverloaded(ssh, name, errorAfterTimeout(Date.now(), TOO_SLOW));
       if ("view" in host) resolveFirstHostMs(Date.now() - startedAt);
       return [name, host] as const;
     });
-    const failed = hosts.flatMap(([, host]) => ("error" in host ? host : []));
+    const hosts = new Map(results);
+    const failed = results.flatMap(([, host]) => ("error" in host ? host : []));
     // If no host responds, do not wait for the longer timeout of the managers' connections.
-    const outage = failed.length === hosts.length ? failed.map(host => Promise.resolve(host)) : [];
-    const [swarm, endpointResult] = await Promise.all([
+    const outage = failed.length === hosts.size ? failed.map(host => Promise.resolve(host)) : [];
+    const [firstView, endpointResult] = await Promise.all([
       Promise.race([completeSwarm, ...outage]),
       Promise.race([endpoint, ...outage]),
     ]);
+
+    let swarm = firstView;
+    const betterView = await findBetterView(cluster, viewOf(firstView), hosts, manager =>
+      queryManager(cluster, ssh, request, manager),
+    );
+    if (betterView) {
+      onSwarm?.(betterView);
+      swarm = { view: await addContainerChecks(session, betterView) };
+    }
+
     return {
       swarm,
-      hosts: new Map(hosts),
+      hosts,
+      probes: await probeNetwork(cluster, ssh, viewOf(swarm), hosts),
       ...("error" in endpointResult && { controlError: endpointResult.error }),
     };
   } finally {
     done.abort();
   }
+}
+
+/**
+ * Inspects a host, and gives up at `timeout` if the host is overloaded. If a new login shows that only its engine is
+ * slow, as on a manager without a leader, the inspection goes on.
+ */
+async function inspectUnlessOverloaded(
+  ssh: Ssh,
+  name: string,
+  timeout: Promise<unknown>,
+): Promise<Inspected<HostView>> {
+  const inspection = inspected(inspectHost(ssh, name));
+  const timelyResult = await Promise.race([inspection, timeout.then(() => undefined)]);
+  if (timelyResult) return timelyResult;
+
+  const overloaded = { error: TOO_SLOW };
+  const login = inspected(ssh.bash(name, "true\n", [], { seconds: LOGIN_SECONDS }));
+  const result = await Promise.race([
+    inspection,
+    login.then(outcome => ("view" in outcome ? inspection : overloaded)),
+  ]);
+  return "view" in result ? result : overloaded;
+}
+
+/**
+ * Asks the managers that have a leader, although `view` does not list them as working. Managers disagree if somebody has
+ * made one of them a swarm of its own. As in a deployment, the view of the stack's swarm with the most working managers
+ * counts.
+ * @param view - Missing if no manager has responded, for example because an election had not ended.
+ * @returns `undefined` if no manager has a better view.
+ */
+async function findBetterView(
+  { nodes, clusterId }: Cluster,
+  view: SwarmView | undefined,
+  hosts: ClusterView["hosts"],
+  query: (manager: string) => Promise<SwarmView>,
+): Promise<SwarmView | undefined> {
+  const working = view ? workingManagers(view) : [];
+  const dissenters = nodes.filter(({ name, role }) => {
+    const host = viewOf(hosts.get(name));
+    return (
+      role === "manager" && hasLeader(host) && !working.some(({ id }) => id === host?.engine?.Swarm?.NodeID)
+    );
+  });
+  const responses = await Promise.all(dissenters.map(({ name }) => inspected(query(name))));
+
+  const isOurs = (candidate: SwarmView) => Number(candidate.clusterId === clusterId);
+  const [best] = [view, ...responses.map(viewOf)]
+    .filter(candidate => candidate !== undefined)
+    .sort((a, b) => isOurs(b) - isOurs(a) || workingManagers(b).length - workingManagers(a).length);
+  return best === view ? undefined : best;
 }
 
 /** Returns the nodes' IDs by their public and private addresses. The overlay networks may use either address. */

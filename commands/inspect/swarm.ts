@@ -3,6 +3,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import type { Problem } from "../../components/common/problem";
 import type { PortRoute, Route } from "../../components/network/url-check";
+import type { Role } from "../../components/nodes/node";
+import type { ListedNode } from "../../components/swarm/membership/members";
 import { CommandFailed, messageOf } from "../common/process";
 import { type Cluster, managerNames } from "../pulumi/cluster";
 import { Manager } from "../remote/manager";
@@ -29,6 +31,8 @@ export interface Raft {
 
 /** A problem that the manager has found. */
 export interface SwarmProblem extends Problem {
+  /** The check that has failed: a value of `Rule` in components/scripts/checks/violation.py. */
+  readonly rule?: string;
   /** The IDs of the containers that have failed. */
   readonly containers?: readonly string[];
   /** Set if the problem is that this node is unavailable. */
@@ -78,6 +82,10 @@ export interface AssetProblem {
 /** The state of the swarm, and the results of its checks. */
 export interface SwarmView extends ServiceList, JobList {
   readonly clusterId: string;
+  /** The facts from which `swarm.reconcile` decides whether to repair a node. */
+  readonly members: readonly ListedNode[];
+  /** The SHA-256 of each role's current join token. */
+  readonly tokenHashes?: Partial<Record<Role, string>>;
   readonly data: DataView;
   /** With `otherNodes`, containers.ts adds the files, and the violations of single tasks. */
   readonly files?: FilesView;
@@ -144,6 +152,24 @@ export async function inspectSwarm<Action extends keyof Views>(
   return swarm.view;
 }
 
+/** A request for a view of the swarm. */
+export interface ViewRequest<Action extends keyof Views> {
+  readonly action: Action;
+  readonly checks_assets?: boolean;
+  readonly node_ids?: Readonly<Record<string, string>>;
+}
+
+/** Sends a request to one manager. */
+export async function queryManager<Action extends keyof Views>(
+  cluster: Cluster,
+  ssh: Ssh,
+  request: ViewRequest<Action>,
+  from: string,
+): Promise<Views[Action]> {
+  const session = { cluster, ssh, report: () => undefined };
+  return { ...(await Manager.request<Views[Action]>(session, request, from)), from };
+}
+
 /**
  * Sends a request to the preferred manager, and also to all other managers if the preferred manager fails or
  * is slow. The caller closes the connections that remain.
@@ -153,18 +179,10 @@ export async function inspectSwarm<Action extends keyof Views>(
 export function querySwarm<Action extends keyof Views>(
   cluster: Cluster,
   ssh: Ssh,
-  request: {
-    readonly action: Action;
-    readonly checks_assets?: boolean;
-    readonly node_ids?: Readonly<Record<string, string>>;
-  },
+  request: ViewRequest<Action>,
   preferred = CONTROL,
 ): Record<"control" | "first", Promise<Inspected<Views[Action]>>> {
-  const session = { cluster, ssh, report: () => undefined };
-  const query = async (from: string): Promise<Views[Action]> => ({
-    ...(await Manager.request<Views[Action]>(session, request, from)),
-    from,
-  });
+  const query = (from: string) => queryManager(cluster, ssh, request, from);
 
   const fallbacks = [CONTROL, ...managerNames(cluster)].filter(host => host !== preferred);
   const preferredResponse = query(preferred);

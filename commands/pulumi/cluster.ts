@@ -1,5 +1,5 @@
 import type { OpenPortsOutput } from "../../components/network/ports";
-import type { NodeOutput } from "../../components/nodes/node";
+import type { NodeOutput, Role } from "../../components/nodes/node";
 import { CommandFailed } from "../common/process";
 import { textsIn } from "../common/redact";
 
@@ -34,6 +34,8 @@ export interface Cluster {
   readonly clusterId?: string;
   /** Secret. */
   readonly unlockKey?: string;
+  /** The outputs `workerToken` and `managerToken`. Secret. */
+  readonly joinTokens?: Partial<Record<Role, string>>;
   readonly dockerApi?: DockerApi;
   readonly openPorts?: OpenPortsOutput;
 }
@@ -114,6 +116,7 @@ export function readCluster(outputs: Values): Cluster {
     openPorts: objects.find(isOpenPorts),
     clusterId: findOutput("clusterId"),
     unlockKey: findOutput("unlockKey", /^SWMKEY-/),
+    joinTokens: { worker: findOutput("workerToken"), manager: findOutput("managerToken") },
   };
 }
 

@@ -57,9 +57,12 @@ export function clusterOf({ outputs, state }: Stack): Cluster {
 /** Returns the cluster with the outputs of its `SwarmCluster`, which Pulumi saves even if a deployment fails afterwards. */
 function withCurrentNodes(cluster: Cluster, state: readonly StateResource[]): Cluster {
   const component = componentOf(cluster, state);
-  const { managers, workers, clusterId } = component?.outputs ?? {};
+  const { managers, workers, clusterId, workerToken, managerToken } = component?.outputs ?? {};
   if (!Array.isArray(managers) || !Array.isArray(workers) || typeof clusterId !== "string") return cluster;
-  return { ...cluster, clusterId, nodes: [managers, workers].flat() as NodeOutput[] };
+
+  const hasTokens = typeof workerToken === "string" && typeof managerToken === "string";
+  const joinTokens = hasTokens ? { worker: workerToken, manager: managerToken } : cluster.joinTokens;
+  return { ...cluster, clusterId, joinTokens, nodes: [managers, workers].flat() as NodeOutput[] };
 }
 
 /** Returns the `SwarmCluster` resource of a cluster. */

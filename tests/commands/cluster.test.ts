@@ -9,6 +9,7 @@ test("the outputs of this package's own program have all that is needed", () => 
     nodes: [...OUTPUTS.managers, ...OUTPUTS.workers],
     controlEndpoint: "198.51.100.1",
     user: "root",
+    joinTokens: { worker: OUTPUTS.workerToken, manager: OUTPUTS.managerToken },
     port: 22,
     privateKey: KEY,
     bastion: BASTION,

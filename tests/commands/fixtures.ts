@@ -5,6 +5,7 @@ import type { HostView } from "../../commands/inspect/host";
 import type { ClusterView } from "../../commands/inspect/inspect";
 import type { SwarmView } from "../../commands/inspect/swarm";
 import { readCluster } from "../../commands/pulumi/cluster";
+import type { ListedNode } from "../../components/swarm/membership/members";
 
 export const NOW = new Date("2026-06-01T12:00:00Z");
 export const KEY = [
@@ -110,6 +111,26 @@ export const HOST: HostView = {
   certificate: { from: new Date("2026-05-01T00:00:00Z"), to: new Date("2026-07-30T00:00:00Z") },
 };
 
+/** Returns what checks/members.py says about these nodes, if every manager's port is open. */
+export function membersOf(nodes: readonly EngineNode[]): ListedNode[] {
+  const works = ({ Status, ManagerStatus }: EngineNode) =>
+    Status.State === "ready" && (ManagerStatus?.Reachability ?? "reachable") === "reachable";
+  const managers = nodes.filter(({ ManagerStatus }) => ManagerStatus);
+
+  return nodes.map((listed, i) => ({
+    id: listed.ID,
+    name: listed.ID.replace("id-of-", ""),
+    hostname: listed.Description.Hostname ?? "",
+    role: listed.ManagerStatus ? "manager" : "worker",
+    works: works(listed),
+    isSpare:
+      !listed.ManagerStatus ||
+      2 * managers.filter(other => other !== listed && works(other)).length > managers.length,
+    address: listed.ManagerStatus ? `10.110.0.${10 + i}:2377` : "",
+    port: listed.ManagerStatus && !works(listed) ? "open" : "unchecked",
+  }));
+}
+
 /** Returns the view of a healthy cluster, with some changes. */
 export function found(
   swarm: Partial<SwarmView> = {},
@@ -123,6 +144,7 @@ export function found(
         from: "control-endpoint",
         clusterId: "the-swarm",
         nodes,
+        members: membersOf(swarm.nodes ?? nodes),
         services: [],
         tasks: [],
         data: checked({ services: swarm.services?.map(({ Spec }) => counted(Spec.Name, 1)) ?? [] }),

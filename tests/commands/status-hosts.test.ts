@@ -36,15 +36,15 @@ const inSwarm = (Swarm: NonNullable<HostView["engine"]>["Swarm"]): HostView => (
 test.each([
   [
     failed("panic: bad page", "go.etcd.io/bbolt.Open github.com/moby/swarmkit/v2/node."),
-    /panic: bad page.*mv \/mnt\/docker\/swarm\/worker\/tasks\.db /,
+    /panic: bad page.*swarm\.reconcile/,
   ],
   [
     failed("panic: bad page", "go.etcd.io/bbolt.Open github.com/moby/buildkit/cache."),
-    /panic: bad page.*Fix the cause/,
+    /panic: bad page.*correct the configuration first/,
   ],
-  [failed("unknown flag: --x"), /^Docker has failed on web-0: unknown flag: --x\..*reset-failed/],
+  [failed("unknown flag: --x"), /^Docker has failed on web-0: unknown flag: --x\..*swarm\.reconcile/],
   [{ ...failed(""), engineUnit: { state: "masked", error: "", stack: "" } } as const, /systemctl unmask/],
-  [inSwarm({ LocalNodeState: "error", Error: "invalid database" }), /invalid database.*tasks\.db/],
+  [inSwarm({ LocalNodeState: "error", Error: "invalid database" }), /invalid database.*swarm\.reconcile/],
 ])(
   "an engine that cannot start is one problem, with its error and the waiting service (%#)",
   (host, pattern) => {
@@ -115,6 +115,7 @@ test("a flushed ruleset is one problem, whose repair restores both kinds of rule
     ...HOST,
     lostRules: "nat",
     lacking: "does not keep its containers from the ports",
+    isUnguarded: true,
   };
   expect(said(found({}, { "web-0": host }))).toEqual(
     one(/NAT rules.*restart digitalocean-swarm-guard docker/),

@@ -27,7 +27,7 @@ test.each([
     found(withNode("web-1", down), { "web-1": { ...HOST, engine: undefined } }),
     "web-1",
     /engine that does not respond/,
-    /systemctl restart docker/,
+    /swarm\.reconcile/,
   ],
   [
     "a host that is not whole",
@@ -56,7 +56,7 @@ test.each([
     }),
     "web-0",
     /^web-0 is down in the swarm, but its host is up/,
-    /journalctl/,
+    /swarm\.reconcile/,
   ],
   [
     "a host whose SSH port is blocked",
@@ -91,7 +91,7 @@ test.each([
     found(withNode("manager-2", { Description: engineNode("web-1").Description })),
     "manager-2",
     /^manager-2 has the hostname, resources and engine labels of web-1 in the swarm/,
-    /`systemctl restart docker` on manager-2/,
+    /ssh manager-2 '.*systemctl restart docker'/,
   ],
   [
     "a disk that is nearly full",
@@ -160,7 +160,7 @@ test.each([
   ],
   ["another swarm", found({ clusterId: "other" }), "swarm", /in swarm other/, /raise `swarm.generation`/],
 ])("%s is the only problem, and comes with advice", (_, look, about, what, todo) => {
-  expect(diagnose(CLUSTER, look, NOW)).toEqual([
+  expect(buildReport(CLUSTER, look, NOW).findings).toEqual([
     { about, what: expect.stringMatching(what) as string, todo: expect.stringMatching(todo) as string },
   ]);
 });
@@ -240,11 +240,10 @@ test("the report says if nodes with the same engine version have different build
   expect(text("05044ec", "05044ec")).not.toContain("containerd");
 });
 
-test("a sound first manager is not blamed if the control endpoint does not lead to it", () => {
-  const engine = { ServerVersion: "28.5.2", Swarm: { LocalNodeState: "active", ControlAvailable: true } };
-  const look = { ...found({}, { "manager-0": { ...HOST, engine } }), controlError: "timed out" };
+test("a failure of the control endpoint is not blamed on the reserved IP without evidence", () => {
+  const look = { ...found(), controlError: "timed out" };
   expect(diagnose(CLUSTER, look, NOW).map(({ todo }) => todo)).toEqual([
-    expect.stringMatching(/^The first manager works/),
+    expect.stringMatching(/^Wait a minute, and run `digitalocean-swarm status` again/),
   ]);
   const deleted = { about: CLUSTER.controlEndpoint, what: "it was deleted", todo: "Make another one" };
   expect(diagnose(CLUSTER, look, NOW, { findings: [deleted] })).toEqual([deleted]);

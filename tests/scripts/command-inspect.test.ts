@@ -1,15 +1,17 @@
 import { once } from "node:events";
 import { mkdirSync, readFileSync, rmSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
 
 import { createSelfSignedCertificate, generatePrivateKey, identityForHost } from "sshpk";
 
 import { inspectCluster } from "../../commands/inspect/inspect";
+import { viewOf } from "../../commands/inspect/membership";
 import type { Cluster } from "../../commands/pulumi/cluster";
 import { Ssh } from "../../commands/remote/ssh";
 import { buildReport, type StatusReport } from "../../commands/verbs/status/report";
 import { unlock } from "../../commands/verbs/unlock";
 import { FakePrograms } from "../commands/fake-programs";
-import { CLUSTER, found, OUTPUTS } from "../commands/fixtures";
+import { CLUSTER, engineNode, found, membersOf, OUTPUTS } from "../commands/fixtures";
 
 /**
  * Fakes that run every host on this machine. A folder for each host has its engine's answers; without one it is unreachable.
@@ -33,7 +35,10 @@ exec bash -c "$*"`,
   curl: `
 path="\${!#}"
 path="\${path#http://docker/}"
+[ "$path" != info ] || sleep "$(cat "$DIR/$HOST/info-seconds" 2>/dev/null || echo 0)"
 cat "$DIR/$HOST/\${path%%\\?*}"`,
+  systemctl: `[ "$1" != show ] || cat "$DIR/$HOST/unit"`,
+  ps: `cat "$DIR/$HOST/seconds-of-\${!#}"`,
   python3: `
 read -r _ && read -r request
 if [[ $request == *check_tasks* ]]; then
@@ -46,12 +51,25 @@ cat "$DIR/$HOST/status" || { echo "manager: error: the swarm has no leader" >&2;
   docker: `
 case "$1 $2" in
 "info --format") cat "$DIR/$HOST/state" ;;
-"swarm unlock") read -r key; [ "$key" = "${OUTPUTS.unlockKey}" ] && printf active >"$DIR/$HOST/state" ;;
+"swarm unlock") read -r key; [ "$key" = "$(cat "$DIR/key")" ] && printf active >"$DIR/$HOST/state" || ! echo invalid key >&2 ;;
+"swarm unlock-key") cat "$DIR/$HOST/current-key" ;;
 esac`,
 };
 
 let fake: FakePrograms;
 afterEach(() => fake.remove());
+
+/** Returns the response of a healthy host to `/info`, with some changes of its `Swarm`. */
+const info = (name: string, changes: object = {}) => ({
+  ServerVersion: "28.5.2",
+  DockerRootDir: fake.at(name),
+  Swarm: {
+    LocalNodeState: "active",
+    NodeID: `id-of-${name}`,
+    ...(name.startsWith("web") ? {} : { ControlAvailable: true, Cluster: { ID: "the-swarm" } }),
+    ...changes,
+  },
+});
 
 /** @param swarm - Answers of the control endpoint. */
 function cluster(swarm: Readonly<Record<string, unknown>>): void {
@@ -64,17 +82,39 @@ function cluster(swarm: Readonly<Record<string, unknown>>): void {
     for (const [path, answer] of Object.entries(answers))
       fake.write(`${name}/${path}`, `${JSON.stringify(answer)}\n`);
   };
-  const info = (name: string) => ({
-    ServerVersion: "28.5.2",
-    DockerRootDir: fake.at(name),
-    Swarm: { LocalNodeState: "active", ControlAvailable: true, Cluster: { ID: "the-swarm" } },
-  });
+  fake.write("key", OUTPUTS.unlockKey);
   host("control-endpoint", { info: info("control-endpoint"), ...swarm });
   for (const { name } of CLUSTER.nodes) host(name, { info: info(name), version: {} });
 }
 
-const { swarm: healthy } = found();
-const SWARM = { status: "view" in healthy && healthy.view };
+/** The swarm ports of the managers: one that is open, and one that is closed. */
+const server = createServer(socket => socket.destroy());
+const addresses = { open: "", closed: "" };
+beforeAll(async () => {
+  const listen = async () => {
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  };
+  addresses.closed = await listen();
+  await once(server.close(), "close");
+  addresses.open = await listen();
+  SWARM.status = viewWith();
+});
+afterAll(() => void server.close());
+
+/** Returns a manager's view, in which the nodes `down` do not work, and the managers `closed` have a closed port. */
+function viewWith(down: readonly string[] = [], closed: readonly string[] = []): object {
+  const nodes = CLUSTER.nodes.map(({ name }) =>
+    engineNode(name, down.includes(name) ? { Status: { State: "down" } } : {}),
+  );
+  const members = membersOf(nodes).map(member => ({
+    ...member,
+    address: member.address && addresses[closed.includes(member.name) ? "closed" : "open"],
+  }));
+  return { ...viewOf(found({ nodes, members }).swarm) };
+}
+const SWARM = { status: {} };
+const said = ({ findings }: StatusReport) => findings.map(({ what, todo }) => `${what}. ${todo}`).join("\n");
 
 const status = (of = CLUSTER): Promise<StatusReport> =>
   Ssh.within(of, async ssh => buildReport(of, await inspectCluster(of, ssh)));
@@ -106,9 +146,9 @@ test("a shell, an attached program and a copy also wait for a busy host", async 
 test("a host that accepts connections is not reported as down, or as blocked by the firewall", async () => {
   cluster(SWARM);
   busy(600);
-  const said = (await status()).findings.map(({ what, todo }) => `${what}: ${todo}`).join("\n");
-  for (const { name } of CLUSTER.nodes) expect(said).toContain(`${name} may be overloaded: it accepts`);
-  expect(said).not.toMatch(/is down|power|sshFrom/i);
+  const text = said(await status());
+  for (const { name } of CLUSTER.nodes) expect(text).toContain(`${name} may be overloaded: it accepts`);
+  expect(text).not.toMatch(/is down|power|sshFrom/i);
 });
 
 test("behind a bastion a late banner is not awaited, because a host that is off gives the same error", async () => {
@@ -125,6 +165,86 @@ test("a host without a certificate responds like any other", async () => {
   expect((await status()).nodes.at(-1)).toMatchObject({ name: "web-1", answers: true });
 });
 
+test("a damaged certificate is a note, and its host responds like any other", async () => {
+  cluster(SWARM);
+  fake.write("web-1/swarm/certificates/swarm-node.crt", "-----BEGIN CERTIFICATE-----\n\u0000\u00ff");
+  const { nodes, unchecked } = await status();
+  expect(nodes.at(-1)).toMatchObject({ name: "web-1", answers: true });
+  expect(unchecked.join()).toMatch(/certificate of web-1 is unchecked/);
+});
+
+test.each([
+  '{"ServerVersion":"28.5.2","Swa',
+  "null",
+  '{"message":"internal error"}',
+  '{"ServerVersion":"28.5.2","SystemTime":7,"Swarm":{"LocalNodeState":"error","Error":{},"RemoteManagers":[null]}}',
+  '{"ServerVersion":"28.5.2","Swarm":{"LocalNodeState":"error","Error":"cannot parse SWMTKN-1-abc-def"}}',
+])("a host whose engine responds with %s is reachable, and gets the repair", async response => {
+  cluster({ status: viewWith(["web-1"]) });
+  fake.write("web-1/info", response);
+  const report = await status();
+  expect(report.nodes.at(-1)).toMatchObject({ name: "web-1", answers: true });
+  expect(said(report)).toMatch(/web-1.*Set `swarm\.reconcile`/);
+  expect(JSON.stringify(report)).not.toContain("SWMTKN");
+});
+
+test("only a node that does not work probes the managers, and its advice names the manager that it misses", async () => {
+  cluster({ status: viewWith(["web-1"], ["manager-2"]) });
+  const text = said(await status());
+  expect(text).toMatch(/from web-1 to manager-2 \S+ fail.*Check the network of manager-2:/);
+  expect(text).not.toContain("swarm.reconcile");
+  expect(fake.calls().filter(call => call.includes(addresses.open))).toEqual([
+    expect.stringContaining(" web-1 "),
+  ]);
+});
+
+test.each([
+  ["MainPID=77\nNRestarts=0", 12, /web-1.*has just started/],
+  ["MainPID=77\nNRestarts=0", 600, /web-1.*swarm\.reconcile/],
+  ["MainPID=77\nNRestarts=5", 12, /web-1.*swarm\.reconcile/],
+])("a node that is down, whose unit has %j and has run for %d s", async (unit, seconds, advice) => {
+  cluster({ status: viewWith(["web-1"]) });
+  fake.write("web-1/unit", unit);
+  fake.write("web-1/seconds-of-77", `   ${seconds}\n`);
+  expect(said(await status())).toMatch(advice);
+});
+
+test("an engine's clock is compared with the other nodes' clocks", async () => {
+  cluster(SWARM);
+  const SystemTime = new Date(Date.now() - 2.5 * 86_400_000).toISOString();
+  fake.write("web-0/info", JSON.stringify({ ...info("web-0"), SystemTime }));
+  expect(said(await status())).toMatch(/the clock of Docker on web-0 is 2 days behind/);
+});
+
+test("a manager whose `/info` is slow is waiting for a leader, and is not overloaded", async () => {
+  cluster(SWARM);
+  fake.write(
+    "manager-2/info",
+    JSON.stringify(info("manager-2", { Cluster: null, Error: "deadline exceeded" })),
+  );
+  fake.write("manager-2/info-seconds", "20");
+  const text = said(await status());
+  expect(text).toMatch(/manager-2 is waiting for a leader/);
+  expect(text).not.toMatch(/overloaded|reboot|restart/i);
+}, 110_000);
+
+test.each([
+  ["kept", "the-swarm"],
+  ["changed", "another"],
+])(
+  "a first manager in a swarm of its own, which has %s the ID, does not speak for the others",
+  async (_, ID) => {
+    cluster({ status: { ...viewWith(["manager-1", "manager-2", "web-0", "web-1"]), clusterId: ID } });
+    const own = { Cluster: { ID }, RemoteManagers: [{ NodeID: "id-of-manager-0", Addr: addresses.open }] };
+    fake.write("manager-0/info", JSON.stringify(info("manager-0", own)));
+    fake.write("manager-1/status", JSON.stringify(viewWith(["manager-0"])));
+
+    const text = said(await status());
+    expect(text).toMatch(/manager-0 is in another swarm\. Set `swarm\.reconcile`/);
+    expect(text).not.toMatch(/generation|is down/);
+  },
+);
+
 const RULES = [
   "-A PREROUTING -m addrtype --dst-type LOCAL -j DOCKER",
   "-A POSTROUTING -s 172.18.0.0/16 ! -o docker_gwbridge -j MASQUERADE",
@@ -140,7 +260,7 @@ test.each([
   ],
   ["lack the forwarding", RULES, "-A FORWARD -j DOCKER-USER", /^Docker's FORWARD rules are missing/],
   ["cannot be read", undefined, "", /^Docker's NAT rules on web-0 are unchecked: .*nat/],
-])("Docker's rules in iptables %s", async (_, nat, forward, said) => {
+])("Docker's rules in iptables %s", async (_, nat, forward, expected) => {
   cluster(SWARM);
   mkdirSync(fake.at("web-0/networks"));
   fake.write("web-0/networks/docker_gwbridge", '{"Driver":"bridge"}');
@@ -149,7 +269,7 @@ test.each([
 
   const { findings, unchecked } = await status();
   const texts = [...findings.map(({ what }) => what), ...unchecked];
-  expect(texts.filter(text => text.includes("rules")).join()).toMatch(said);
+  expect(texts.filter(text => text.includes("rules")).join()).toMatch(expected);
 });
 
 test("if the control endpoint leads to no manager, the next one is queried", async () => {
@@ -164,8 +284,8 @@ test("a manager that hangs does not delay the report", async () => {
   cluster(SWARM);
   fake.write("manager-1/status", JSON.stringify(SWARM.status));
   for (const host of ["control-endpoint", "manager-0"]) fake.write(`${host}/hangs`, "");
-  const said = (await status()).findings.map(({ what }) => what).join("\n");
-  expect(said).toMatch(/manager that works: it did not respond in time\nmanager-0 may be overloaded/);
+  const { findings } = await status();
+  expect(findings[0]?.what).toMatch(/^manager-0 may be overloaded/);
 }, 110_000);
 
 test("the manager gets the report or the error of each other node, and its result is shown", async () => {
@@ -201,7 +321,30 @@ test("unlock gives the key to the locked managers, only on stdin, and names thos
   expect(await run({ ...CLUSTER, nodes: first ? [{ ...first, name: "gone" }] : [] })).toEqual([
     { name: "gone", fault: "ssh: connect to host gone port 22: No route to host" },
   ]);
-  await expect(run({ ...CLUSTER, unlockKey: undefined })).rejects.toThrow(
-    /only locked if `swarm\.autolock` is on/,
+});
+
+describe.each([undefined, "SWMKEY-1-outdated"])("with the output `unlockKey` %s, unlock", unlockKey => {
+  const run = () => Ssh.within(CLUSTER, ssh => unlock({ ...CLUSTER, unlockKey }, ssh));
+  beforeEach(() => {
+    cluster(SWARM);
+    for (const name of ["manager-0", "manager-1"]) fake.write(`${name}/state`, "active");
+    fake.write("manager-2/state", "locked");
+  });
+
+  test("gets the key from a manager with a leader", async () => {
+    fake.write("manager-1/current-key", OUTPUTS.unlockKey);
+    expect((await run()).at(-1)).toEqual({ name: "manager-2", state: "unlocked" });
+    expect(fake.calls().join("\n")).not.toContain("SWMKEY");
+  });
+
+  test.each([undefined, "SWMKEY-1-newer"])(
+    "names `docker swarm unlock` if the swarm's key is %s",
+    async key => {
+      if (key) fake.write("manager-1/current-key", key);
+      const fault = expect.stringContaining("ssh manager-2 -t 'docker swarm unlock'") as string;
+      const results = await run();
+      expect(results.at(-1)).toEqual({ name: "manager-2", fault });
+      expect(JSON.stringify(results)).not.toContain("SWMKEY");
+    },
   );
 });

@@ -8,6 +8,9 @@ const EXITED = "docker.service: Main process exited, code=exited, status=1/FAILU
 const KILLED = "docker.service: Main process exited, code=killed, status=9/KILL";
 const GIVEN_UP = ["docker.service: Start request repeated too quickly.", "Failed to start docker.service."];
 const PANIC = "panic: invalid freelist page: 0, page type is unknown<00>";
+const RAFT_PANIC = 'level=panic msg="tocommit(521) is out of range [lastIndex(498)]" module=raft';
+const JSON_PANIC = '{"level":"panic","msg":"tocommit(521) is out of range"}';
+const LOGGER_PANIC = "panic: (*logrus.Entry) 0x3fec49942540";
 const TRACE = Array.from({ length: 100 }, () => "go.etcd.io/bbolt.Open({0xc0, 0x25})\n\t/go/db.go:1 +0x1");
 
 /** Returns a host whose engine does not respond, with these properties of its unit and this journal. */
@@ -26,6 +29,9 @@ test.each([
     [STARTING, "unable to do an earlier thing", EXITED, STARTING, LOG, "the last error", EXITED],
   ],
   ["unknown flag: --x", [STARTING, "unknown flag: --x", "Usage: dockerd", EXITED, STARTING, LOG]],
+  [RAFT_PANIC, [STARTING, LOG, `time="2027-01-01T00:00:01Z" ${RAFT_PANIC}`, LOGGER_PANIC, ...TRACE, EXITED]],
+  [JSON_PANIC, [STARTING, JSON_PANIC, LOGGER_PANIC, ...TRACE, EXITED]],
+  [PANIC, [STARTING, `time="2027-01-01T00:00:01Z" ${RAFT_PANIC}`, EXITED, STARTING, PANIC, EXITED]],
   ["a late line", [STARTING, LOG, EXITED, "a late line"]],
   [KILLED, [STARTING, "http: some noise", LOG, KILLED]],
   ["[31mred", [STARTING, "\u001b[31mred", EXITED]],

@@ -441,6 +441,13 @@ test.each([[replicas(1)], [{ Global: {} }]])(
   },
 );
 
+test("the status has the facts for a repair, and hashes instead of the join tokens", async () => {
+  const [view] = (await talk(swarmWith(), { action: "status" })).answers as SwarmView[];
+  expect(view?.members.map(({ works }) => works)).toEqual([true, true, true]);
+  expect(view?.tokenHashes?.worker).toMatch(/^[0-9a-f]{64}$/);
+  expect(JSON.stringify(view)).not.toContain("SWMTKN");
+});
+
 test.each([
   [{ action: "status" }, undefined],
   [{ action: "status", checks_assets: true }, []],

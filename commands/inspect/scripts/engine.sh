@@ -8,6 +8,15 @@ configured_data_root() {
   sed -n 's/.*"data-root": *"\([^"]*\)".*/\1/p' "$DAEMON_JSON" 2>/dev/null
 }
 
+# Prints for how many seconds Docker has run, or the host if Docker does not run. Prints nothing if Docker keeps crashing.
+seconds_since_start() {
+  local unit pid=1
+  unit=$(systemctl show --property MainPID,NRestarts docker.service 2>/dev/null)
+  [[ ! $unit =~ NRestarts=([2-9]|[1-9][0-9]) ]] || return 0
+  [[ ! $unit =~ MainPID=([1-9][0-9]*) ]] || pid=${BASH_REMATCH[1]}
+  ps -o etimes= -p "$pid"
+}
+
 # Prints the fields about the systemd unit of an engine that does not respond.
 print_engine_unit() {
   if [[ $(systemctl is-enabled docker.service 2>/dev/null) == masked* ]]; then
@@ -16,6 +25,8 @@ print_engine_unit() {
     print_field engine-unit failed
     print_field engine-error "$(why_engine_failed)"
     print_field engine-stack "$(functions_of_panic)"
+  elif [[ $(systemctl is-active docker.service 2>/dev/null) == inactive ]]; then
+    print_field engine-unit stopped
   fi
 }
 

@@ -64,6 +64,14 @@ samples() {
   wait
 }
 
+# full_disk DATA_ROOT: prints `space` or `inodes` if a file system that Docker needs has none left.
+full_disk() {
+  df --output=pcent,ipcent / "$1" 2>/dev/null | awk -v full="$NEARLY_FULL" '
+    $1 + 0 >= full { lacks = "space" }
+    $2 + 0 == 100 && !lacks { lacks = "inodes" }
+    END { print lacks }'
+}
+
 # print_host INFO CONTAINERS: prints the fields about disks, memory, tasks, volumes, provisioning and the certificate.
 print_host() {
   local root images
@@ -81,19 +89,26 @@ print_host() {
   print_field volumes-disk "$(df --output=size,avail "$root/volumes" | tail -n 1)"
   print_field mounts "$(block_volumes | tr '\n' ';')"
   disk_problems "$NODE" "$root"
+  print_field full-disk "$(full_disk "$root")"
   print_field out-of-memory "$(echo "$2" | awk '$4 == "true" { printf "%s;", $1 }')"
   print_field memory "$(sed -n 's/^Mem\(Total\|Available\): *\([0-9]*\).*/\2/p' /proc/meminfo | tr '\n' ' ')"
   print_field tasks "$(echo "$2" | listeners 2>/dev/null)"
-  [ -z "$1" ] || volume_inventory
+  if [ -n "$1" ] && volume_inventory; then print_field volumes listed; fi
   print_field lacking "$(what_is_lacking)"
+  if [[ $(preparation) == ok ]] && is_ours && ! is_guarded; then print_field unguarded yes; fi
   ! /usr/local/sbin/digitalocean-swarm-tunnel check 2>/dev/null || print_field tunnel up
-  print_field certificate "$(base64 --wrap=0 "$root/swarm/certificates/swarm-node.crt" 2>/dev/null)"
+  print_field certificate "$(head --bytes 65536 "$root/swarm/certificates/swarm-node.crt" 2>/dev/null | base64 --wrap=0)"
 }
 
 main() {
   local info='' containers=''
+  print_field time "$(date +%s)"
   # A manager without a leader needs 20 s for /info. An engine that hangs is detected sooner.
-  [ -z "$(engine_get /version 10)" ] || info=$(engine_get /info 25)
+  if [ -n "$(engine_get /version 10)" ]; then
+    print_field version responds
+    info=$(engine_get /info 30)
+  fi
+  print_field running-seconds "$(seconds_since_start)"
   print_field info "$info"
   [ -z "$info" ] || containers=$(task_containers 2>/dev/null)
   # The samples are taken meanwhile, and printed afterwards.

@@ -1,186 +1,191 @@
 /** Finds a cluster's problems by comparing the stack's outputs with the inspected swarm and hosts. */
-import type { Problem } from "../../../components/common/problem";
-import { hasLessFreeThan, hostnameOf, percentUsed } from "../../inspect/facts";
-import type { HostView } from "../../inspect/host";
+import { hostnameOf } from "../../inspect/facts";
 import type { ClusterView } from "../../inspect/inspect";
+import { rejoinedListing } from "../../inspect/membership";
 import { partialRollbackProblems } from "../../inspect/releases";
 import type { SwarmView } from "../../inspect/swarm";
 import type { Cluster } from "../../pulumi/cluster";
 import type { AccountView } from "./account-view";
-import { overlayProblems, withConsequences } from "./consequences";
+import { type Finding, fixFirst, restartDocker, WAIT } from "./advice";
+import { clockProblems } from "./clocks";
+import { consequencesOf, overlayProblems, withConsequences } from "./consequences";
 import { anonymousVolumeProblems } from "./data";
-import { lostRulesProblem, missingTunnelProblem, unusableHostProblems } from "./hosts";
-import { isLocked, nodeProblems, rejoinedNode } from "./nodes";
-import { damagedStateProblems, fullDiskProblems, sshOutageProblems } from "./outages";
+import { Evidence } from "./evidence";
+import { diskProblems, hostProblems, refusalOf } from "./hosts";
+import { outdatedTokenNotes } from "./join-tokens";
+import { nodeProblem } from "./nodes";
+import { sshOutageProblems } from "./outages";
+import { outageProblem, withSafeRestarts } from "./quorum";
 import { failedCheckProblems, killedProcessProblems, missingStackProblems } from "./services";
 
-/**
- * The thresholds for reporting a problem: the minimum free fraction of each resource, and the minimum remaining fraction of
- * a certificate's lifetime.
- */
-const MIN_FRACTION = { memory: 0.05, certificate: 0.1 } as const;
-/** How components/scripts/shared/whole.sh begins to describe a host that has lost this package's own firewall rules. */
-const UNGUARDED = "does not keep its containers from";
+/** The problems of a cluster, and the notes that do not make the cluster unhealthy. */
+export interface Diagnosis {
+  /** The account's problems come first, then those of the swarm as a whole, of the nodes and of the services. */
+  readonly problems: readonly Finding[];
+  readonly notes: readonly Finding[];
+}
 
 /**
- * Returns all problems of the cluster. Problems of the swarm as a whole come first.
+ * Finds all problems of the cluster.
  *
  * @param account - The problems already found in the DigitalOcean account, such as a deleted droplet. Their consequences,
  * such as that droplet's node being down, are not reported as separate problems.
  */
-export function diagnose(
+export function diagnoseCluster(
   cluster: Cluster,
   inspection: ClusterView,
   now = new Date(),
   account: AccountView = { findings: [] },
-): Problem[] {
-  const unreachable = sshOutageProblems(inspection, account);
-  if (unreachable) return [...account.findings, ...unreachable];
+): Diagnosis {
+  const evidence = new Evidence(cluster, inspection, account);
+  const unreachable = sshOutageProblems(evidence);
+  if (unreachable) return { problems: [...account.findings, ...unreachable], notes: [] };
 
-  const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
-  // Find the root causes first. `explained` has the nodes and addresses whose symptoms need no report.
-  const knownCauses = [
-    ...account.findings,
-    ...fullDiskProblems(inspection),
-    ...damagedStateProblems(inspection),
-  ];
-  const unusableHosts = unusableHostProblems(inspection).filter(
-    problem => !knownCauses.some(({ about }) => about === problem.about),
-  );
-  const causes = [...knownCauses, ...unusableHosts];
-  const explained = new Set(causes.map(({ about }) => about));
-  const isOutageExplained =
-    !swarm && cluster.nodes.every(({ name, role }) => role !== "manager" || explained.has(name));
-  const isControlExplained =
-    explained.has(cluster.controlEndpoint) ||
-    unusableHosts.some(({ about }) => about === cluster.nodes[0]?.name);
-
-  const hostOf = (name: string) => inspection.hosts.get(name) ?? { error: "the host was not inspected" };
+  // Find the one problem of each failed node first. Its symptoms need no report.
+  const { swarm } = evidence;
   const nodeFailures = cluster.nodes
-    .filter(({ name }) => !explained.has(name))
-    .flatMap(node => nodeProblems(node, swarm, hostOf(node.name), account.running?.includes(node.name)));
-  const failures = [...causes, ...nodeFailures];
+    .filter(({ name }) => !account.findings.some(({ about }) => about === name))
+    .flatMap(node => nodeProblem(evidence, node) ?? []);
+  const failures: readonly Finding[] = [...account.findings, ...nodeFailures];
+  const consequences = swarm ? consequencesOf(evidence, swarm, failures) : [];
+  const violations = swarm?.violations.filter(
+    found => !consequences.some(({ violation }) => violation === found),
+  );
 
   const problems = [
-    ...causes,
-    ...(isOutageExplained
-      ? []
-      : swarmProblems(cluster, isControlExplained ? { ...inspection, controlError: undefined } : inspection)),
+    ...account.findings,
+    ...swarmProblems(evidence, failures),
     ...cluster.nodes.flatMap(({ name }) => {
-      const host = hostOf(name);
-      return [
-        ...nodeFailures.filter(({ about }) => about === name),
-        ...("error" in host ? [] : hostProblems(name, host.view, now)).filter(
-          problem => !causes.includes(problem),
-        ),
-        ...(swarm?.hasTunnel && "view" in host && !host.view.hasTunnel ? [missingTunnelProblem(name)] : []),
-      ];
+      const failure = nodeFailures.find(({ about }) => about === name);
+      return [...(failure ? [failure] : []), ...furtherProblems(evidence, name, failure, now)];
     }),
-    ...(swarm
-      ? [
-          ...wrongHostnameProblems(cluster, swarm),
-          ...undeclaredNodeProblems(cluster, swarm, inspection),
-          // A rule that the cloud firewall lacks may be what blocks the packets.
-          ...(account.blocked?.includes("overlay") ? [] : overlayProblems(cluster, swarm, failures)),
-          ...failedCheckProblems(swarm, inspection),
-          ...killedProcessProblems(swarm, inspection),
-          ...anonymousVolumeProblems(cluster, inspection),
-          ...missingStackProblems(cluster, swarm),
-          ...(swarm.releases ?? []).flatMap(release =>
-            partialRollbackProblems(release.stack, release).map(problem => ({
-              about: release.stack,
-              ...problem,
-            })),
-          ),
-        ]
-      : []),
-  ];
-  return swarm ? withConsequences(problems, cluster, swarm, failures) : problems;
+    ...(swarm ? checkedProblems(evidence, { ...swarm, violations: violations ?? [] }, failures) : []),
+  ].map(problem => {
+    const isFirstFailure = failures.find(({ about }) => about === problem.about) === problem;
+    return isFirstFailure ? withConsequences(problem, consequences) : problem;
+  });
+
+  const withOrder = (finding: Finding) => withObstacles(finding, evidence, failures);
+  return {
+    problems: withSafeRestarts(problems, evidence).map(withOrder),
+    notes: swarm ? outdatedTokenNotes(cluster, swarm).map(withOrder) : [],
+  };
 }
 
-/**
- * Returns a problem if no manager responds, the managers are in a different swarm, or the control endpoint
- * fails.
- */
-function swarmProblems(
-  { clusterId, controlEndpoint, nodes }: Cluster,
-  { swarm, controlError, hosts }: ClusterView,
-): Problem[] {
-  const about = "swarm";
-  if ("error" in swarm)
-    return [
-      {
-        about,
-        what: `no manager could report the swarm's state: ${swarm.error}`,
-        todo: [...hosts.values()].some(isLocked)
-          ? "Unlock the managers: `digitalocean-swarm unlock`"
-          : "More than half of the managers must be up and reach each other: fix the problems reported for each manager. If the managers are permanently lost, raise `swarm.generation` by one",
-      },
-    ];
+/** Returns the problems of `diagnoseCluster`, without the notes. */
+export const diagnose = (...args: Parameters<typeof diagnoseCluster>): readonly Finding[] =>
+  diagnoseCluster(...args).problems;
 
-  const { view } = swarm;
-  if (clusterId !== undefined && view.clusterId !== clusterId)
+/**
+ * A reconcile needs a leader, and fails at each node that it cannot repair. So a reconcile that only completes something
+ * waits for those nodes. The repair of another node does not have to wait.
+ */
+function withObstacles(
+  finding: Finding,
+  { swarm, cluster }: Evidence,
+  failures: readonly Finding[],
+): Finding {
+  if (!finding.reconciles) return finding;
+  if (!swarm) return { ...finding, todo: fixFirst(["the managers and the swarm"]) };
+
+  const failureOf = (name: string) => failures.find(({ about }) => about === name);
+  // The restart of a manager may have to wait for this very repair.
+  const isObstacle = (failure: Finding | undefined) =>
+    failure && !failure.reconciles && !(failure.restarts && failureOf(finding.about)?.reconciles);
+  const obstacles = cluster.nodes.map(({ name }) => name).filter(name => isObstacle(failureOf(name)));
+  if (obstacles.length === 0) return finding;
+  if (!failureOf(finding.about)?.reconciles) return { ...finding, todo: fixFirst(obstacles) };
+  return {
+    ...finding,
+    todo: `${finding.todo}. That deployment also needs ${obstacles.join(" and ")}, so first fix what is reported there`,
+  };
+}
+
+/** Returns a problem if no manager responds, the managers are in a different swarm, or the control endpoint fails. */
+function swarmProblems(evidence: Evidence, failures: readonly Finding[]): Finding[] {
+  const { managers, account, cluster } = evidence;
+  const { swarm, controlError } = evidence.inspection;
+  const { clusterId, controlEndpoint } = cluster;
+  const hasFailed = (subject: string | undefined) => failures.some(({ about }) => about === subject);
+
+  if ("error" in swarm) {
+    const hasCause = (name: string) =>
+      account.findings.some(({ about }) => about === name) || refusalOf(evidence.hostError(name) ?? "");
+    const isExplained = managers.every(({ name }) =>
+      managers.length === 1 ? hasFailed(name) : hasCause(name),
+    );
+    return isExplained ? [] : [outageProblem(evidence, swarm.error)];
+  }
+
+  const about = "swarm";
+  if (clusterId !== undefined && swarm.view.clusterId !== clusterId)
     return [
       {
         about,
-        what: `the managers are in swarm ${view.clusterId}, but the stack's outputs have swarm ${clusterId}`,
+        what: `the managers are in swarm ${swarm.view.clusterId}, but the stack's outputs have swarm ${clusterId}`,
         todo: "If you have raised `swarm.generation`, deploy until a deployment succeeds. Otherwise somebody has created a new swarm by hand: to keep using that swarm, raise `swarm.generation` by one",
       },
     ];
-  if (controlError === undefined) return [];
 
-  const firstManager = hosts.get(nodes[0]?.name ?? "");
-  const isWorkingManager =
-    firstManager !== undefined && "view" in firstManager && firstManager.view.engine?.Swarm?.ControlAvailable;
-
+  // The control endpoint leads to the first manager.
+  if (controlError === undefined || hasFailed(controlEndpoint) || hasFailed(managers[0]?.name)) return [];
   return [
     {
       about,
       what: `the control endpoint, ${controlEndpoint}, does not lead to a manager that works: ${controlError}`,
-      todo: isWorkingManager
-        ? 'The first manager works, so the reserved IP was moved or deleted: see "Changes in the console" in docs/troubleshooting.md'
-        : "A deployment needs the control endpoint. Fix the problem reported for the first manager",
+      todo: `${WAIT}. If the problem remains, check in DigitalOcean's control panel that this address leads to the first manager: see "Changes in the console" in docs/troubleshooting.md`,
     },
   ];
 }
 
-/** Returns the problems with a host's disks, backups, firewall rules, provisioning, memory and certificate. */
-function hostProblems(
-  nodeName: string,
-  { problems, memory, certificate, lacking: setupProblem, lostRules }: HostView,
+/** Returns the problems of a node's host, except the cause that the node's `failure` already names. */
+function furtherProblems(
+  evidence: Evidence,
+  name: string,
+  failure: Finding | undefined,
   now: Date,
-): Problem[] {
-  const allProblems = [...problems];
-  const addProblem = (what: string, todo: string) => allProblems.push({ about: nodeName, what, todo });
-  const isUnguardedToo = lostRules !== undefined && setupProblem.startsWith(UNGUARDED);
-  if (lostRules) allProblems.push(lostRulesProblem(nodeName, lostRules, isUnguardedToo));
-  if (setupProblem !== "" && !isUnguardedToo)
-    addProblem(
-      `${nodeName} ${setupProblem}`,
-      "Set `swarm.reconcile` to another value and deploy, which completes the node's setup or reports why it cannot",
-    );
+): Finding[] {
+  const host = evidence.host(name);
+  if (!host) return [];
 
-  if (hasLessFreeThan(memory, MIN_FRACTION.memory))
-    addProblem(
-      `the memory of ${nodeName} is ${percentUsed(memory)} full`,
-      `Set memory limits on the services, or raise the pool's \`size\` and run \`digitalocean-swarm replace ${nodeName}\``,
-    );
+  const causes = [
+    ...diskProblems(name, host),
+    ...clockProblems(evidence).filter(({ about }) => about === name),
+  ];
+  const named = causes.find(({ kind }) => kind !== undefined && kind === failure?.kind);
+  return [...causes.filter(cause => cause !== named), ...hostProblems(evidence, name, host, now)];
+}
 
-  if (certificate) {
-    const from = certificate.from.getTime();
-    const to = certificate.to.getTime();
-    // Report a node certificate that is close to expiry, because Docker should have renewed it long before.
-    if (to - now.getTime() < MIN_FRACTION.certificate * (to - from))
-      addProblem(
-        `the certificate of ${nodeName} ${to < now.getTime() ? "has expired" : "is about to expire"} and was not renewed`,
-        "Run `systemctl restart docker` on that node; if that does not help, replace the node",
-      );
-  }
-  return allProblems;
+/** Returns the problems of the swarm's list of nodes, its networks, services, data and releases. */
+function checkedProblems(evidence: Evidence, swarm: SwarmView, failures: readonly Finding[]): Finding[] {
+  const { cluster, inspection, account } = evidence;
+  const leaderId = swarm.nodes.find(({ ManagerStatus }) => ManagerStatus?.Leader)?.ID;
+  const leader = cluster.nodes.find(({ nodeId }) => nodeId === leaderId)?.name;
+
+  return [
+    ...wrongHostnameProblems(cluster, swarm),
+    ...undeclaredNodeProblems(evidence, swarm),
+    // A rule that the cloud firewall lacks may be what blocks the packets.
+    ...(account.blocked?.includes("overlay") ? [] : overlayProblems(evidence, failures)),
+    // Only a new leader drops a removed manager from the Raft group.
+    ...swarm.violations
+      .filter(({ rule }) => rule === "quorum")
+      .map(({ about, what, todo }) => ({ about, what, ...(leader ? restartDocker(leader) : { todo }) })),
+    ...failedCheckProblems(
+      swarm.violations.filter(({ rule }) => rule !== "quorum"),
+      inspection,
+    ),
+    ...killedProcessProblems(swarm, inspection),
+    ...anonymousVolumeProblems(cluster, inspection),
+    ...missingStackProblems(cluster, swarm),
+    ...(swarm.releases ?? []).flatMap(release =>
+      partialRollbackProblems(release.stack, release).map(problem => ({ about: release.stack, ...problem })),
+    ),
+  ];
 }
 
 /** Finds managers that the swarm lists with another node's hostname: https://github.com/moby/moby/issues/46167. */
-function wrongHostnameProblems({ nodes }: Cluster, swarm: SwarmView): Problem[] {
+function wrongHostnameProblems({ nodes }: Cluster, swarm: SwarmView): Finding[] {
   return nodes.flatMap(({ name, role, nodeId, hostname }) => {
     const listedHostname = swarm.nodes.find(({ ID }) => ID === nodeId)?.Description.Hostname;
     const other = nodes.find(node => node.hostname === listedHostname);
@@ -189,17 +194,18 @@ function wrongHostnameProblems({ nodes }: Cluster, swarm: SwarmView): Problem[] 
     return {
       about: name,
       what: `${name} has the hostname, resources and engine labels of ${other.name} in the swarm: Docker mixed them up when the leader changed`,
-      todo: `Run \`systemctl restart docker\` on ${name} while all other managers are reachable`,
+      ...restartDocker(name),
     };
   });
 }
 
 /** Finds swarm nodes that the Pulumi program does not declare, except the entries of hosts that have rejoined. */
-function undeclaredNodeProblems({ nodes }: Cluster, swarm: SwarmView, { hosts }: ClusterView): Problem[] {
+function undeclaredNodeProblems(evidence: Evidence, swarm: SwarmView): Finding[] {
+  const { nodes } = evidence.cluster;
   const declaredIds = new Set(nodes.map(({ nodeId }) => nodeId));
   // A host leaves an entry behind each time that it rejoins.
   const rejoined = new Set(
-    nodes.flatMap(node => rejoinedNode(node, swarm, hosts.get(node.name)) ?? []).map(hostnameOf),
+    nodes.flatMap(node => rejoinedListing(node, swarm, evidence.host(node.name))?.hostname ?? []),
   );
   return swarm.nodes
     .filter(node => !declaredIds.has(node.ID) && !rejoined.has(hostnameOf(node)))

@@ -1,14 +1,14 @@
-/** Explains why a host that answers cannot be used: it refuses the login, or its Docker engine cannot start. */
-import type { Problem } from "../../../components/common/problem";
-import { quote } from "../../../components/common/quote";
+/** Finds the problems of a host itself: its logins, disks, firewall rules, provisioning, memory and certificate. */
+import { hasLessFreeThan, percentUsed } from "../../inspect/facts";
 import { COMMAND_REFUSED, type HostView } from "../../inspect/host";
-import type { ClusterView } from "../../inspect/inspect";
+import { CONSOLE, type Finding, onNode, reconcile, restartDocker, STATUS_AGAIN } from "./advice";
+import type { Evidence } from "./evidence";
 
-const CONSOLE = "the droplet's Recovery Console in DigitalOcean's control panel";
-/** systemd refuses to start a unit that has failed too often. */
-const START_DOCKER = "systemctl reset-failed; systemctl restart docker";
-/** The errors with which bbolt refuses to open a file. The swarm's only bbolt file is tasks.db. */
-const UNREADABLE_DATABASE = /\b(invalid database|checksum error|file size too small)/;
+/**
+ * The thresholds for reporting a problem: the minimum free fraction of each resource, and the minimum remaining fraction of
+ * a certificate's lifetime.
+ */
+const MIN_FRACTION = { memory: 0.05, certificate: 0.1 } as const;
 
 /** An SSH error that proves that a host is up. */
 interface Refusal {
@@ -49,59 +49,71 @@ const REFUSALS: readonly Refusal[] = [
 export const refusalOf = (error: string): Refusal | undefined =>
   REFUSALS.find(refusal => refusal.error.test(error));
 
-/** Returns the command with which a user runs a shell command on a node, in backticks. */
-const onNode = (name: string, command: string): string =>
-  `\`digitalocean-swarm ssh ${name} ${quote(command)}\``;
-
-/** Finds the hosts that refuse the login, and the hosts whose Docker engine cannot start. */
-export function unusableHostProblems({ hosts }: ClusterView): Problem[] {
-  return [...hosts].flatMap(([name, host]) =>
-    "error" in host ? refusalProblems(name, host.error) : engineProblems(name, host.view),
+/** Returns the problems of a host's disks and backups. */
+export function diskProblems(name: string, { problems, fullDisk, engine }: HostView): Finding[] {
+  // The advice for a disk on which Docker cannot run restarts Docker, and a block volume is mounted by a reboot.
+  const isDockerStuck = fullDisk === "space" && engine?.Swarm?.LocalNodeState !== "active";
+  return problems.map(problem =>
+    problem.kind === "mount" || (problem.kind === "space" && isDockerStuck)
+      ? { ...problem, restarts: name }
+      : problem,
   );
 }
 
-function refusalProblems(name: string, error: string): Problem[] {
-  const refusal = refusalOf(error);
-  if (!refusal) return [];
+/** Returns the problems with a host's firewall rules, provisioning, tunnel, memory and certificate. */
+export function hostProblems(evidence: Evidence, name: string, host: HostView, now: Date): Finding[] {
+  const { memory, lacking, lostRules, isUnguarded = false } = host;
+  const problems: Finding[] = [];
 
-  const what = `${name} is up, but cannot be used over SSH (${error.replace(/\.$/, "")})`;
-  return [{ about: name, what, todo: refusal.todo(name) }];
+  if (lostRules) problems.push(lostRulesProblem(name, lostRules, isUnguarded));
+  if (lacking !== "" && !(lostRules && isUnguarded))
+    problems.push({
+      about: name,
+      what: `${name} ${lacking}`,
+      ...reconcile("which completes the node's setup or reports why it cannot"),
+    });
+  if (evidence.swarm?.hasTunnel && !host.hasTunnel)
+    problems.push({
+      about: name,
+      what: `the tunnel for encrypted networks is missing or incomplete on ${name}, so those networks may not reach that node`,
+      ...reconcile("which sets the tunnel up again or reports why it cannot"),
+    });
+  if (hasLessFreeThan(memory, MIN_FRACTION.memory))
+    problems.push({
+      about: name,
+      what: `the memory of ${name} is ${percentUsed(memory)} full`,
+      todo: `Set memory limits on the services, or raise the pool's \`size\` and run \`digitalocean-swarm replace ${name}\``,
+    });
+
+  // A node cannot renew its certificate while it does not work, or while the swarm has no leader.
+  const couldRenew = evidence.swarm !== undefined && !evidence.fault(name);
+  return couldRenew ? [...problems, ...certificateProblems(name, host, now)] : problems;
 }
 
-function engineProblems(
-  name: string,
-  { engine, engineUnit, dataRoot = "/var/lib/docker" }: HostView,
-): Problem[] {
-  const problem = (what: string, todo: string): Problem[] => [{ about: name, what, todo }];
-  const database = quote(`${dataRoot}/swarm/worker/tasks.db`);
-  const replaceDatabase = `Its task database is damaged. Docker rebuilds that file, and keeps the volumes: ${onNode(name, `mv ${database} ${database}.damaged; ${START_DOCKER}`)}`;
+/** Reports a node certificate that is close to expiry, because Docker should have renewed it long before. */
+function certificateProblems(name: string, { certificate }: HostView, now: Date): Finding[] {
+  if (!certificate) return [];
+  const remainingMs = certificate.to.getTime() - now.getTime();
+  if (remainingMs >= MIN_FRACTION.certificate * (certificate.to.getTime() - certificate.from.getTime()))
+    return [];
 
-  const { LocalNodeState: state, Error: swarmError = "" } = engine?.Swarm ?? {};
-  if (state === "error" && UNREADABLE_DATABASE.test(swarmError))
-    return problem(`Docker cannot start the swarm on ${name}: ${swarmError}`, replaceDatabase);
-  if (!engineUnit) return [];
-
-  if (engineUnit.state === "masked")
-    return problem(
-      `Docker cannot start on ${name}, because somebody has masked its systemd unit`,
-      `Unmask and start the unit: ${onNode(name, `systemctl unmask docker.service docker.socket; ${START_DOCKER}`)}`,
-    );
-
-  const isInDatabase = /bbolt.*swarmkit/.test(engineUnit.stack);
-  return problem(
-    `Docker has failed on ${name}: ${engineUnit.error.replace(/\.$/, "")}`,
-    isInDatabase
-      ? replaceDatabase
-      : `Fix the cause of that error, and then start Docker: ${onNode(name, START_DOCKER)}. \`journalctl -u docker\` on that node shows more`,
-  );
+  const restart = restartDocker(name);
+  return [
+    {
+      about: name,
+      what: `the certificate of ${name} ${remainingMs < 0 ? "has expired" : "is about to expire"} and was not renewed`,
+      ...restart,
+      todo: `${restart.todo}. Then ${STATUS_AGAIN}. \`journalctl -u docker\` on that node shows why a renewal fails`,
+    },
+  ];
 }
 
 /** Returns the problem of a host whose containers cannot connect to the outside, because Docker's settings are lost. */
-export function lostRulesProblem(
+function lostRulesProblem(
   name: string,
   lostRules: NonNullable<HostView["lostRules"]>,
   isUnguarded: boolean,
-): Problem {
+): Finding {
   const lost = {
     forwarding: `IP forwarding is off on ${name} (net.ipv4.ip_forward is 0)`,
     nat: `Docker's NAT rules are missing from iptables on ${name}`,
@@ -113,15 +125,7 @@ export function lostRulesProblem(
   return {
     about: name,
     what: `${lost}, so its containers may neither reach the internet nor be reached on published ports`,
-    todo: `Docker restores its settings when it restarts, which also restarts that node's containers: ${onNode(name, `systemctl restart ${units}`)}. Restart a manager only while all other managers are reachable`,
-  };
-}
-
-/** Returns the problem of a node that lacks the tunnel of `swarm.encryptedOverlays`, or a part of that tunnel. */
-export function missingTunnelProblem(name: string): Problem {
-  return {
-    about: name,
-    what: `the tunnel for encrypted networks is missing or incomplete on ${name}, so those networks may not reach that node`,
-    todo: "Set `swarm.reconcile` to another value and deploy, which sets the tunnel up again or reports why it cannot",
+    todo: `Docker restores its settings when it restarts, which also restarts that node's containers: ${onNode(name, `systemctl restart ${units}`)}`,
+    restarts: name,
   };
 }

@@ -17,7 +17,7 @@ import { anonymousTable, dataTable } from "../volumes/list";
 import type { AccountView } from "./account-view";
 import { unexplainedUrls } from "./consequences";
 import { diskUsageOf, findAnonymousVolumes, inventoriesOf } from "./data";
-import { diagnose } from "./diagnose";
+import { diagnoseCluster } from "./diagnose";
 import type { PortStatus, ReachabilityProblem } from "./ports";
 import { urlProblems, urlTable } from "./urls";
 
@@ -78,6 +78,8 @@ export interface StatusReport {
   readonly snapshots?: string;
   readonly backsUp?: SwarmView["backsUp"];
   readonly findings: readonly Problem[];
+  /** Outputs of the stack that are outdated. They do not affect `healthy`. */
+  readonly notes: readonly Problem[];
   /** The checks of the nodes' networks and of single resources that could not run, and why. They do not affect `healthy`. */
   readonly unchecked: readonly string[];
   /** Why the account was not checked for changes made in DigitalOcean's console. */
@@ -95,14 +97,15 @@ export function buildReport(
 ): StatusReport {
   const swarm = "view" in inspection.swarm ? inspection.swarm.view : undefined;
   const nodes = cluster.nodes.map(node => nodeStatus(node, swarm, inspection));
-  const diagnosis = diagnose(cluster, inspection, now, account);
+  const { problems, notes } = diagnoseCluster(cluster, inspection, now, account);
   const failedRequests = reachabilityProblems({
     ports: ports.filter(({ port }) => !account?.blocked?.includes(`port ${port}`)),
-    urls: account?.blocked?.includes("urls") ? [] : unexplainedUrls(urls, swarm, diagnosis),
+    urls: account?.blocked?.includes("urls") ? [] : unexplainedUrls(urls, problems),
   });
-  const findings = [...diagnosis, ...failedRequests.filter(({ mayBeMeant }) => !mayBeMeant)].map(problem =>
-    account?.hasNewToken ? { ...problem, todo: withNewToken(problem.todo) } : problem,
-  );
+  const findings = [
+    ...problems.map(toProblem),
+    ...failedRequests.filter(({ mayBeMeant }) => !mayBeMeant),
+  ].map(problem => (account?.hasNewToken ? { ...problem, todo: withNewToken(problem.todo) } : problem));
 
   return {
     healthy: findings.length === 0,
@@ -129,13 +132,23 @@ export function buildReport(
         }
       : {}),
     findings,
+    notes: notes.map(toProblem),
     unchecked: [
       ...(swarm?.overlay?.unchecked ?? []),
       ...uncheckedRules(inspection),
+      ...uncheckedCertificates(inspection),
       ...(account?.unchecked ?? []),
     ],
     ...(account?.unasked ? { unasked: account.unasked } : {}),
   };
+}
+
+const toProblem = ({ about, what, todo }: Problem): Problem => ({ about, what, todo });
+
+function uncheckedCertificates({ hosts }: ClusterView): string[] {
+  return [...hosts]
+    .filter(([, host]) => "view" in host && host.view.isCertificateDamaged)
+    .map(([name]) => `the certificate of ${name} is unchecked: its file, swarm-node.crt, is damaged`);
 }
 
 function uncheckedRules({ hosts }: ClusterView): string[] {
@@ -238,6 +251,7 @@ export function formatReport(report: StatusReport, now = new Date()): string {
       ? [`Could not check for changes made in DigitalOcean's console: ${report.unasked}.`, ""]
       : []),
     ...[...report.unchecked, ...files.unchecked].flatMap(line => [`Note: ${line}.`, ""]),
+    ...report.notes.flatMap(({ what, todo }) => [`Note: ${what}. ${todo}.`, ""]),
     ...(files.warnings.length > 0
       ? ["Warning: files can be lost.", ...files.warnings.map(paragraphOf), ""]
       : []),

@@ -4,7 +4,7 @@ import { stacksIn } from "../../../components/last-state/commands";
 import { byUrn, LastState } from "../../../components/last-state/state";
 import { stackOf } from "../../inspect/facts";
 import type { ClusterView } from "../../inspect/inspect";
-import type { SwarmView } from "../../inspect/swarm";
+import type { SwarmProblem, SwarmView } from "../../inspect/swarm";
 import type { Cluster } from "../../pulumi/cluster";
 import { clusterOf, componentOf } from "../../pulumi/current-cluster";
 import type { Stack } from "../../pulumi/state";
@@ -15,7 +15,7 @@ const MEMORY_ADVICE = "Raise the service's memory limit or the node's `size`, or
  * Returns the problems that the manager has found, except unavailable nodes. If a failed container ran out of
  * memory, adds that cause.
  */
-export function failedCheckProblems({ violations }: SwarmView, { hosts }: ClusterView): Problem[] {
+export function failedCheckProblems(violations: readonly SwarmProblem[], { hosts }: ClusterView): Problem[] {
   return violations
     .filter(({ nodeId }) => !nodeId)
     .map(({ about, what, todo, containers = [] }) => {

@@ -1,5 +1,6 @@
 """Reads the swarm once for the commands `status` and `topology`, and checks it. Changes nothing."""
 
+import hashlib
 from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict, replace
@@ -8,6 +9,7 @@ from typing import Optional
 from alerts import URLS_CONFIG
 from alerts.stacks import expected_stacks, has_alerts, missing_stacks
 from checks.backups import volume_backups
+from checks.members import describe_members
 from checks.overlay import OverlayCheck, check_overlay
 from checks.spread import replicas_on_one_node
 from checks.swarm import check_swarm
@@ -57,11 +59,11 @@ def status(checks_assets: bool = False, node_ids: Optional[Mapping[str, str]] = 
     swarm = replace(parse_swarm(settings, nodes, services, tasks), networks=inspect_networks(COMMAND))
     swarm = Inventory(COMMAND, swarm).label_service_data().swarm
     # A path that fails takes seconds to test, so the other checks run meanwhile.
-    overlay = ThreadPoolExecutor(1).submit(
-        lambda: check_overlay(swarm, node_ids) if node_ids else OverlayCheck()
-    )
-
+    background = ThreadPoolExecutor(2)
+    overlay = background.submit(lambda: check_overlay(swarm, node_ids) if node_ids else OverlayCheck())
     quorum = inspect_quorum(swarm.nodes)
+    members = background.submit(describe_members, swarm.nodes, quorum)
+
     backups = volume_backups(swarm)
     stacks = list(missing_stacks(swarm, expected_stacks(COMMAND))) if has_alerts() else []
     http_ports = State("", find_config(URLS_CONFIG)).value.get("http_ports", []) if has_alerts() else []
@@ -75,6 +77,8 @@ def status(checks_assets: bool = False, node_ids: Optional[Mapping[str, str]] = 
         {
             "clusterId": settings["ID"],
             "nodes": nodes,
+            "members": members.result(),
+            "tokenHashes": token_hashes(settings),
             "services": without_runs(services),
             **describe_jobs(swarm),
             "releases": releases,
@@ -99,6 +103,14 @@ def status(checks_assets: bool = False, node_ids: Optional[Mapping[str, str]] = 
             },
         }
     )
+
+
+def token_hashes(settings: Json) -> dict[str, str]:
+    """Returns the SHA-256 of each role's join token, so that the CLI can compare a token that is not sent."""
+    tokens = settings.get("JoinTokens") or {}
+    return {
+        role.lower(): hashlib.sha256(token.encode()).hexdigest() for role, token in tokens.items() if token
+    }
 
 
 def other_nodes(swarm: Swarm, targets: Sequence[ScanTarget]) -> list[Json]:
@@ -156,6 +168,7 @@ def describe_files(scans: Sequence[Scan], errors: Sequence[str] = ()) -> Json:
 def describe_violation(violation: Violation) -> Json:
     """Returns a problem of the swarm as the JSON that the CLI expects."""
     return {
+        "rule": violation.rule.value,
         "about": violation.about,
         "what": violation.what,
         "todo": violation.fix,

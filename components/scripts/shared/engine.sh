@@ -96,7 +96,8 @@ engine_has_failed() {
 engine_journal() { journalctl --quiet --unit docker.service --lines 5000 --output cat; }
 
 # Prints the error with which Docker last ended. systemd's own error only refers to the journal. dockerd prints that error
-# as plain text after its formatted log, and a stack trace or a usage text may follow.
+# as plain text after its formatted log, and a stack trace or a usage text may follow. If the logger has panicked, as it
+# does for Raft, only the log has the error, and the plain text has a memory address.
 why_engine_failed() {
   engine_journal | awk '
     function end_run() {
@@ -107,6 +108,7 @@ why_engine_failed() {
     /^docker\.service: .*process exited/ { status = $0 }
     /^docker\.service: Failed (at|to) / { error = $0 }
     /^(docker\.service: |Started |Stopp(ing|ed) |Failed to start |$)/ { next }
+    /^(time=[^ ]* level=|[{].*"level":")panic/ && !panic { panic = $0; sub(/^time=[^ ]* /, "", panic) }
     /^(panic|fatal error): / && !panic { panic = $0 }
     /^(time=|[{]")/ && !/level(=|":")fatal/ { is_text = ""; next }
     !is_text++ { error = $0 }

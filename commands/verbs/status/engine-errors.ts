@@ -1,0 +1,21 @@
+/** Recognises the errors of Docker that show which part of a node's swarm folder is unusable. */
+import type { HostView } from "../../inspect/host";
+
+/** The errors with which bbolt refuses to open a file. The swarm's only bbolt file is tasks.db. */
+const UNREADABLE_DATABASE = /\b(invalid database|checksum error|file size too small)/;
+/** Matches an engine's errors about its Raft log and snapshots. components/scripts/shared/damaged.sh has the same pattern. */
+const DAMAGED_STATE = /WAL|wal:|walpb:|snap:|snapshot/;
+
+export type Damage = "taskDatabase" | "raftState" | "expiredCertificate";
+
+/** Returns what a host's engine names as unusable, if its error or its stack trace shows that. */
+export function damageOf(host: HostView | undefined): Damage | undefined {
+  if (/bbolt.*swarmkit/.test(host?.engineUnit?.stack ?? "")) return "taskDatabase";
+
+  const { LocalNodeState: state, Error: error = "" } = host?.engine?.Swarm ?? {};
+  // A full disk also causes errors about these files, but leaves them intact.
+  if (state !== "error" || error.includes("no space left")) return undefined;
+  if (UNREADABLE_DATABASE.test(error)) return "taskDatabase";
+  if (error.includes("not valid after")) return "expiredCertificate";
+  return DAMAGED_STATE.test(error) ? "raftState" : undefined;
+}

@@ -1,0 +1,54 @@
+/** Explains the failed connections between a node and the managers. */
+import type { NodeOutput } from "../../../components/nodes/node";
+import { listingOf, runsAsManager } from "../../inspect/membership";
+import { fixFirst, onNode, STATUS_AGAIN } from "./advice";
+import type { Evidence } from "./evidence";
+
+const SHOW_NETWORK = "ip -statistics link; iptables -S; nft list ruleset";
+
+/** What has failed, as a sentence, and the advice. */
+export interface NetworkFailure {
+  readonly what: string;
+  readonly todo: string;
+}
+
+/** Returns a failure if a node does not reach a manager, or if the managers do not reach a manager. */
+export function networkFailure(evidence: Evidence, node: NodeOutput): NetworkFailure | undefined {
+  const { name } = node;
+  const { reached = [], unreached = [], isOwnPortOpen } = evidence.inspection.probes?.get(name) ?? {};
+
+  if (unreached[0]) {
+    const managers = unreached.map(manager => manager.name);
+    const targets = unreached.map(manager => `${manager.name} (${manager.address})`).join(" and ");
+    const what = `connections from ${name} to ${targets} fail or lose packets`;
+    // The swarm lists a manager as working for some seconds after that manager has failed.
+    const failed = managers.filter(manager => hasFailed(evidence, manager));
+    if (failed.length > 0) return { what, todo: fixFirst(failed) };
+
+    // A node that reaches another manager has a working network. A single path may fail at either end.
+    const suspects = reached.length > 0 ? managers : unreached.length > 1 ? [name] : [name, ...managers];
+    return { what, todo: networkAdvice(evidence, suspects, unreached[0].address) };
+  }
+
+  const { port, address = "" } = listingOf(node, evidence.swarm) ?? {};
+  if (port === "silent" || (port === "closed" && isOwnPortOpen))
+    return {
+      what: `the other managers cannot connect to ${name} at ${address}`,
+      todo: networkAdvice(evidence, [name], address),
+    };
+  return undefined;
+}
+
+function hasFailed(evidence: Evidence, manager: string): boolean {
+  const fault = evidence.fault(manager);
+  return fault !== undefined && fault !== "slow" && !runsAsManager(evidence.host(manager));
+}
+
+function networkAdvice({ account }: Evidence, suspects: readonly string[], address: string): string {
+  const port = address.slice(address.lastIndexOf(":") + 1);
+  if (account.blocked?.some(path => path === "overlay" || path === `port ${port}/tcp`))
+    return fixFirst(["the firewall"]);
+
+  const commands = suspects.map(name => onNode(name, SHOW_NETWORK)).join(" and ");
+  return `Check the network of ${suspects.join(" and ")}: ${commands}. Remove any firewall rule that drops packets between the nodes, and bring up any interface that is down. If you find no cause, ask DigitalOcean's support to check the VPC. Then ${STATUS_AGAIN}`;
+}

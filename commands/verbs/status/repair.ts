@@ -1,0 +1,140 @@
+/**
+ * Chooses the advice for a node that accepts a login, but is not a working member. `swarm.reconcile` repairs such a node
+ * whatever the cause is, so the advice for single causes is only for the nodes that a reconcile would leave alone.
+ */
+import { quote } from "../../../components/common/quote";
+import type { NodeOutput } from "../../../components/nodes/node";
+import { type Fault, isStarting, listingOf } from "../../inspect/membership";
+import {
+  type Advice,
+  fixFirst,
+  onNode,
+  reconcile,
+  restartDocker,
+  START_DOCKER,
+  STATUS_AGAIN,
+  UNLOCK,
+  WAIT,
+} from "./advice";
+import { clockProblems } from "./clocks";
+import { damageOf } from "./engine-errors";
+import type { Evidence } from "./evidence";
+import { hasLostState, recoveryAdvice } from "./quorum";
+
+/** The faults that a node has for some time after the start of its engine. */
+const WHILE_STARTING: readonly Fault[] = [
+  "stopped",
+  "hanging",
+  "slow",
+  "error",
+  "pending",
+  "noLeader",
+  "down",
+];
+/** The faults that a node has for some time after a change of the leader. */
+const AFTER_ELECTION: readonly Fault[] = ["slow", "pending", "noLeader", "down"];
+
+/** Returns the advice for a fault whose cause is certain, and whose fix needs neither a leader nor the network. */
+export function firstAid(
+  { cluster, swarm }: Evidence,
+  { name, role }: NodeOutput,
+  fault: Fault,
+): Advice | undefined {
+  if (fault === "masked")
+    return {
+      todo: `Unmask and start the unit: ${onNode(name, `systemctl unmask docker.service docker.socket; ${START_DOCKER}`)}`,
+    };
+  if (fault !== "locked" || role !== "manager") return undefined;
+
+  // `unlock` gets the key from the stack's outputs, or from a manager with a leader.
+  if (cluster.unlockKey ?? swarm) return { todo: `Unlock the manager: ${UNLOCK}` };
+  return {
+    todo: `The stack's outputs have no unlock key, so enter the key that Docker printed when autolock was turned on: \`digitalocean-swarm ssh ${name} -t 'docker swarm unlock'\``,
+  };
+}
+
+/** Returns the advice to wait, if the fault may end by itself because an engine has just started. */
+export function adviceWhileStarting(
+  evidence: Evidence,
+  { name }: NodeOutput,
+  fault: Fault,
+): Advice | undefined {
+  const host = evidence.host(name);
+  if (WHILE_STARTING.includes(fault) && isStarting(host) && !damageOf(host))
+    return { todo: `That node has just started. ${WAIT}` };
+
+  const manager = evidence.managers.find(node => isStarting(evidence.host(node.name)));
+  return manager && AFTER_ELECTION.includes(fault)
+    ? { todo: `${manager.name} has just started. ${WAIT}` }
+    : undefined;
+}
+
+/** Returns the advice for a node whose disk, clock and network are in order. */
+export function adviceForFault(evidence: Evidence, node: NodeOutput, fault: Fault): Advice {
+  const { swarm, managers } = evidence;
+  if (!swarm) return adviceWithoutRepair(evidence, node, fault);
+  if (fault === "rejoined")
+    return reconcile(
+      "unless a deployment is still running. That restores the node's labels, keeps its volumes, and removes its old entry",
+    );
+  if (fault === "wrongRole") return reconcile("which gives the node its role again");
+
+  const listed = listingOf(node, swarm);
+  if (listed?.works && (fault === "noLeader" || fault === "slow"))
+    return {
+      todo: `The managers list that node as working. ${WAIT}. If the problem remains, ${onNode(node.name, "journalctl -u docker -n 50")} shows why`,
+    };
+  if (listed && !listed.isSpare) return adviceWithoutRepair(evidence, node, fault);
+
+  // The repair compares the node's clock with a manager's clock.
+  const wrongClocks = clockProblems(evidence).filter(({ about }) =>
+    managers.some(({ name }) => name === about),
+  );
+  if (wrongClocks.length > 0) return { todo: fixFirst(wrongClocks.map(({ about }) => about)) };
+
+  const repair = "which repairs the node, and keeps its volumes";
+  if (fault === "otherSwarm")
+    return reconcile(
+      `${repair}. The node leaves the other swarm, so first save whatever you need from that swarm`,
+    );
+  if (fault === "crashed" && !damageOf(evidence.host(node.name)))
+    return reconcile(
+      `${repair}. If the error is about Docker's configuration, correct the configuration first`,
+    );
+  return reconcile(repair);
+}
+
+/** Returns the advice if the swarm has no leader, or would have none without this node. */
+function adviceWithoutRepair(evidence: Evidence, { name, role }: NodeOutput, fault: Fault): Advice {
+  const host = evidence.host(name);
+  const isOnlyManager = evidence.isOnlyManager(name);
+  const restarts = host?.engineUnit ? undefined : name;
+
+  if (damageOf(host) === "taskDatabase") {
+    const database = quote(`${host?.dataRoot ?? "/var/lib/docker"}/swarm/worker/tasks.db`);
+    const command = onNode(name, `mv ${database} ${database}.damaged; ${START_DOCKER}`);
+    return {
+      todo: `Its task database is damaged. Docker rebuilds that file, and keeps the volumes: ${command}`,
+      restarts,
+    };
+  }
+  if (fault === "stopped") return { todo: `Start Docker: ${onNode(name, START_DOCKER)}` };
+  if (fault === "crashed")
+    return {
+      todo: `Fix the cause of that error, and then start Docker: ${onNode(name, START_DOCKER)}. \`journalctl -u docker\` on that node shows more`,
+    };
+
+  if (hasLostState(evidence, name) && isOnlyManager) return { todo: recoveryAdvice(evidence) };
+  if (evidence.swarm && hasLostState(evidence, name)) return { todo: WAIT };
+  if (hasLostState(evidence, name) || (role === "worker" && !evidence.swarm && fault !== "hanging"))
+    return {
+      todo: `That node can rejoin only a swarm with a leader. ${fixFirst(["the managers and the swarm"])}`,
+    };
+
+  const restart = restartDocker(name);
+  if (!isOnlyManager || evidence.swarm || fault === "hanging") return restart;
+  return {
+    ...restart,
+    todo: `${restart.todo}. Then ${STATUS_AGAIN}. ${recoveryAdvice(evidence, "If the problem remains")}`,
+  };
+}
