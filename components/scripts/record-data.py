@@ -36,9 +36,9 @@ from model.records import at_stake, missing_data
 from model.service import Service
 from model.spec import ServiceSpec
 from model.swarm import Node, titles
-from shared.engine import Json, ask
+from shared.engine import Json
 from shared.leftovers import take_out
-from shared.progress import WAIT_SECONDS, fail, retry, run_step, say, wait_until
+from shared.progress import WAIT_SECONDS, fail, run_step, say, wait_until
 from shared.settings import label_swarm
 from shared.swarm import require_manager_of
 
@@ -160,7 +160,7 @@ def apply_reports(
         if node.labels.get(labels.REPORTED_LABEL, "").startswith(f"{generation} ")
     }
 
-    verification = Verification(inventory, partial(has_started, inventory))
+    verification = Verification(inventory, partial(has_run, inventory))
     for node, report in unused_reports.items():
         inventory.label(node, labels.REPORTED_LABEL, report_version)
         verification.check_own_labels(node, report)
@@ -196,16 +196,9 @@ def rejoined_hosts(inventory: Inventory, members: list[str]) -> Mapping[Node, No
     }
 
 
-def has_started(inventory: Inventory, service: Service) -> bool:
-    """Returns whether a service is known to have had a task. A job has no task between its runs, and the
-    swarm forgets the tasks of a service that is scaled to 0."""
-    if service.spec.defines_job:
-        history = job_of(inventory.swarm.services, service.name).history
-        return bool(history.started or history.last_started)
-    if service.tasks or service.spec.replicas:
-        return True
-    previous = retry(inventory.who, lambda: ask("GET", f"/services/{service.id}")).get("PreviousSpec")
-    return bool(previous and ServiceSpec(previous).replicas)
+def has_run(inventory: Inventory, job: Service) -> bool:
+    history = job_of(inventory.swarm.services, job.name).history
+    return bool(history.started or history.last_started)
 
 
 def remove_lost_nodes(inventory: Inventory, gone: list[str]) -> None:

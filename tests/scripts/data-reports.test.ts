@@ -34,6 +34,19 @@ function withService(host: FakeHost, name: string, service = "shop_db", replicas
   return host;
 }
 
+/** Adds a job that is pinned to `shop_rows`. */
+function withJob(host: FakeHost, hasRun = false): FakeHost {
+  host.engine.specs.add("job", {
+    mounts: ["shop_rows"],
+    constraints: [PIN],
+    labels: { "digitalocean-swarm.job": "{}" },
+    mode: { Replicated: { Replicas: 0 } },
+  });
+  const Labels = { "digitalocean-swarm.state": JSON.stringify({ last_started: hasRun ? 1 : 0 }) };
+  host.engine.objects.configs.history = { ID: "history", Spec: { Name: "job-history-a5ffe0", Labels } };
+  return host;
+}
+
 /** Returns a swarm in which the host of `web-1` has an old node entry with these data labels. */
 function rejoined(copies: Copies, host = swarmWith()): FakeHost {
   return addNode(host, "old", { State: "down", Hostname: "host-web-1", labels: labelsOf(copies) });
@@ -178,8 +191,8 @@ describe("a host that has a new node ID", () => {
   test.each<[Lines, string[]]>([
     [{ written: ["other"] }, ["web-1 shop_rows=here"]],
     [{}, []],
-  ])("keeps the label of a service that has never run only on the same disk: %j", async (lines, labels) => {
-    const host = withService(rejoined({ shop_rows: "here" }), "shop_rows", "shop_db", 0);
+  ])("keeps the label of a job that has never run only on the same disk: %j", async (lines, labels) => {
+    const host = withJob(rejoined({ shop_rows: "here" }));
     await record(host, { DISKS: [report(lines)] });
     expect(records(host)).toEqual(labels);
   });
@@ -214,12 +227,10 @@ describe("a host that has a new node ID", () => {
 
 describe("a node that keeps its ID", () => {
   /** Returns a swarm whose node `web-1` has a label for the data of a service that has no task there. */
-  const paused = (name: string, replicas = 1) =>
+  const paused = (name: string) =>
     withService(
       swarmWith({ "web-1": { Availability: "pause", labels: labelsOf({ [name]: "here" }) } }),
       name,
-      "shop_db",
-      replicas,
     );
   /** Like `paused`, but the node takes tasks, and rejects those of the service. */
   function rejecting(name: string): FakeHost {
@@ -242,7 +253,6 @@ describe("a node that keeps its ID", () => {
   test.each<[string, () => FakeHost, DiskReport]>([
     ["has arrived since the report", () => answering(rejecting("shop_rows"), ["shop_rows"]), report({})],
     ["is empty", () => paused("shop_rows"), report({ empty: ["shop_rows"], new: ["shop_rows"] })],
-    ["has had no task yet", () => paused("shop_rows", 0), report({})],
     ["is not in an incomplete report", () => paused("shop_rows"), disk("web-1", { found: ["/tmp"] })],
     [
       "is in use",
@@ -255,27 +265,16 @@ describe("a node that keeps its ID", () => {
     expect([code, stderr, records(host)]).toEqual([0, "", ["web-1 shop_rows=here"]]);
   });
 
-  test("loses the label of a service that was scaled to 0 after it had run", async () => {
+  test("loses the label of a service that is scaled to 0", async () => {
     const host = answering(swarmWith({ "web-1": { labels: { [ROWS]: "here" } } }), []);
-    const service = withService(host, "shop_rows", "shop_db", 0).engine.specs.all.get("shop_db");
-    const PreviousSpec = { ...service?.Spec, Mode: { Replicated: { Replicas: 1 } } };
-    Object.assign(service ?? {}, { PreviousSpec });
-    expect(await fateOf(host, "shop_rows", report({}))).toBe("lost");
+    expect(await fateOf(withService(host, "shop_rows", "shop_db", 0), "shop_rows", report({}))).toBe("lost");
   });
 
   test.each([
-    [0, ["web-1 shop_rows=here"]],
-    [1, []],
-  ])("has the label of a job's missing volume only until the first run: %i", async (started, labels) => {
-    const host = answering(swarmWith({ "web-1": { labels: { [ROWS]: "here" } } }), []);
-    host.engine.specs.add("job", {
-      mounts: ["shop_rows"],
-      constraints: [PIN],
-      labels: { "digitalocean-swarm.job": "{}" },
-      mode: { Replicated: { Replicas: 0 } },
-    });
-    const Labels = { "digitalocean-swarm.state": JSON.stringify({ last_started: started }) };
-    host.engine.objects.configs.history = { ID: "history", Spec: { Name: "job-history-a5ffe0", Labels } };
+    [false, ["web-1 shop_rows=here"]],
+    [true, []],
+  ])("has the label of a job's missing volume only until the first run: %s", async (hasRun, labels) => {
+    const host = withJob(answering(swarmWith({ "web-1": { labels: { [ROWS]: "here" } } }), []), hasRun);
     expect(await record(host, { DISKS: [report({})] })).toMatchObject({ code: 0 });
     expect(records(host)).toEqual(labels);
   });

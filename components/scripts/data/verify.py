@@ -39,8 +39,8 @@ class Presence(Enum):
 @dataclass
 class Verification:
     inventory: Inventory
-    # Returns whether a service is known to have had a task.
-    has_started: Callable[[Service], bool]
+    # Returns whether a job has ever been started.
+    has_run: Callable[[Service], bool]
     # The nodes that have lost a current copy, by the name of the volume or path.
     losses: dict[str, list[Node]] = field(default_factory=dict)
 
@@ -140,9 +140,11 @@ class Verification:
         )
 
     def may_be_uncreated(self, name: str) -> bool:
-        """Returns whether no task may have created a volume yet. A deployment labels a node beforehand."""
+        """Returns whether a volume's label is only there for a job's first run, which creates the volume."""
         users = self.swarm.users(name)
-        return bool(users) and not any(map(self.has_started, users))
+        jobs = [user for user in users if user.spec.defines_job]
+        has_tasks = any(user.tasks or user.spec.replicas for user in users)
+        return bool(jobs) and not has_tasks and not any(map(self.has_run, jobs))
 
     def matching(self, node: Node, name: str, names_on_disk: Collection[str]) -> list[str]:
         """Returns the names on a disk for which a label stands. A template stands for several names."""
