@@ -182,11 +182,14 @@ export class SwarmCluster extends pulumi.ComponentResource {
       ? [known(swarm.scheduled.apply(commands => pulumi.all(commands.map(({ urn }) => urn))))]
       : [];
 
+    // A rotation of the root CA disconnects each node for a moment.
+    const rotationDone = known(swarm.workerToken).then(() => undefined);
+
     return pulumi.secret({
       // Wait for the URN of the Command that follows all pools, rather than its result. URNs and the reserved IP are known in a preview, so
       // `host` stays known when nodes are added or removed, and the preview shows no change to a `SwarmStack`.
       host: pulumi
-        .all([swarm.context.controlAddress, swarm.recorded.urn, timersReady])
+        .all([swarm.context.controlAddress, swarm.recorded.urn, timersReady, rotationDone])
         .apply(([address]) => address),
       port: this.sshPort,
       user: this.sshUser,

@@ -7,6 +7,7 @@ export interface CommandOutputs {
   readonly update: string;
   readonly delete: string;
   readonly stdin: string;
+  readonly stdout: string;
   readonly triggers: readonly string[];
   readonly connection: {
     readonly host?: string;

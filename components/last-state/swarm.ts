@@ -103,9 +103,17 @@ export class LastSwarm {
     return triggers && { isOn: triggers[0] === "on", login };
   }
 
-  /** Whether the join tokens or the root CA have been replaced. */
-  public get hasRotated(): boolean {
-    return this.command("rotation")?.create !== undefined;
+  /** The last successful run of the script that rotates and reads the join tokens, if that script has ever run. */
+  public get rotation(): { readonly caRotation?: number; readonly stdout?: string } | undefined {
+    const { create, stdin, stdout } = this.command("rotation") ?? {};
+    const caRotation = valuesIn(stdin).ca_rotation as number | undefined;
+    return create === undefined ? undefined : { caRotation, stdout };
+  }
+
+  /** The login of the control endpoint, as the last update has stored it for the removal of nodes. */
+  public get controlLogin(): LastLogin | undefined {
+    const { connection } = this.command(`${this.leaves[0]?.name}-leave`) ?? {};
+    return connection?.host ? { ...connection, host: connection.host } : undefined;
   }
 
   /**

@@ -1,20 +1,19 @@
 # shellcheck shell=bash
 # Joins this host to the swarm, through the first of the managers that responds. A host that is already a member is left
-# alone, even if its swarm is not running, unless check_membership makes it leave and rejoin.
-# In: CLUSTER (the swarm's ID), ROLE (manager or worker), MANAGERS (ip:port, as words in order of preference), TOKEN (secret),
-#     ADVERTISE (ip:port), LISTEN (ip:port), DATA_PATH (ip or empty), DATA_PATH_PORT, BOOT_SECONDS, JOIN_SECONDS, GENERATION,
-#     RECONCILE, KNOWN. On droplets also IMAGE_DAYS, as for image-cleanup.sh. With `imageStore` also STORE_PORT.
+# alone, even if its swarm is not running, unless the input asks for a repair.
+# In: CLUSTER (the swarm's ID), ROLE (manager or worker), IS_FIRST (set for the first manager), MANAGERS (ip:port, as words in
+#     order of preference), TOKEN (secret), ADVERTISE (ip:port), LISTEN (ip:port), DATA_PATH (ip or empty), DATA_PATH_PORT,
+#     BOOT_SECONDS, JOIN_SECONDS, GENERATION, RECONCILE.
+#     On droplets also IMAGE_DAYS, as for image-cleanup.sh. With `imageStore` also STORE_PORT.
 #     With `encryptedOverlays` also TUNNEL_ADDRESS, as for tunnel.sh.
 #     For a manager that is to serve the Docker API: CA, CERTIFICATE, KEY (secret).
-#     KNOWN lists this host's entries in the swarm's node list: "ID:ROLE ...", or "nothing" if it has none. KNOWN is empty
-#       if the node list was not queried. For the first manager it is "manager", and the host's engine must report that role.
+#     For a repair: the input of shared/repair.sh.
 #     PATHS lists the host paths in which services store data, one per line.
 # Out: the lines of report_data, then the node's ID.
 . shared/host.sh
 . shared/host-firewall.sh
 . shared/port-responder.sh
-. shared/damaged.sh
-. shared/expired.sh
+. shared/repair.sh
 . shared/api-server.sh
 . shared/units.sh
 . shared/image-store.sh
@@ -24,6 +23,7 @@
 main() {
   # shellcheck disable=SC2153 # from stdin
   [[ $ROLE != manager ]] || require_python
+  [[ ! ${LISTED-} ]] || repair_node
   wait_for_host "$BOOT_SECONDS"
   # A global service starts as soon as the node has joined.
   [[ ! ${STORE_PORT-} ]] || install_store "$ROLE" "${ADVERTISE%:*}" "$STORE_PORT"
@@ -39,7 +39,6 @@ main() {
   # has put files at those paths.
   [[ -e $MEMBERSHIP ]] || PATHS=''
   if [[ ! -e $MEMBERSHIP || $(<"$MEMBERSHIP") != "$desired_membership" ]]; then
-    check_membership
     record_membership "$desired_membership"
     is_new=yes
   fi
@@ -47,7 +46,7 @@ main() {
   if [[ $is_new || $SWARM_STATE == inactive ]]; then
     warn_of_host_firewall
     # The first manager checks the ports of all other nodes. Its own ports are not checked, so it needs no responder.
-    [[ $KNOWN == manager ]] || answer_port_checks
+    [[ $IS_FIRST ]] || answer_port_checks
   fi
   # Turning on the Docker API over TLS restarts the engine, so do it before joining. A manager that is restarted right after
   # joining cannot find the other managers again.
@@ -81,66 +80,14 @@ main() {
 
 # give_up REASON: fails with advice that fits the error of the last join attempt. REASON is empty if no manager responded.
 give_up() {
-  local -r recovery='raise swarm.generation by one'
+  local -r advice="Run 'digitalocean-swarm status', which shows the managers' problems"
+  local -r recovery='If half of the managers or more are permanently lost, raise swarm.generation by one'
   case $1 in
-    '') fail "could not join within $JOIN_SECONDS s: no manager of swarm $CLUSTER answered at: $MANAGERS. Check that those managers are running and unlocked ('digitalocean-swarm status' shows their problems), and that this host can reach those addresses. If half of the managers or more are permanently lost, $recovery" ;;
-    *'not have a leader'*) fail "could not join within $JOIN_SECONDS s, as half of the managers or more do not answer. Bring those managers back. If they are permanently lost, $recovery ($1)" ;;
+    '') fail "could not join within $JOIN_SECONDS s: no manager of swarm $CLUSTER answered at: $MANAGERS. Check that this host can reach those addresses. $advice. $recovery" ;;
+    *'not have a leader'*) fail "could not join within $JOIN_SECONDS s, because the manager sees no leader ($1). $advice. $recovery" ;;
     *'not yet valid'*) fail "could not join within $JOIN_SECONDS s, as the clock of this host or of a manager is wrong. Check 'timedatectl' on those hosts, then run 'pulumi up' again ($1)" ;;
     *) fail "could not join within $JOIN_SECONDS s: $1" ;;
   esac
-}
-
-# Leaves the swarm if the managers do not list this host with the node ID and role that its engine reports. The check runs
-# once for each new value of swarm.generation or swarm.reconcile. A host that has joined since that change is trusted.
-check_membership() {
-  if [[ $KNOWN ]] && is_damaged && another_manager_answers; then
-    set_damaged_state_aside
-    return
-  fi
-  # The first manager never leaves because of an expired certificate, as it may have the only copy of the swarm's state.
-  # bootstrap.sh handles that case.
-  if [[ $KNOWN && $KNOWN != manager ]] && has_expired; then
-    say "the node's certificate expired while the node was off: leaving the swarm to join again"
-  else
-    matches_managers_entry && return
-    local entry=" as node $SWARM_NODE with its current role"
-    [[ $SWARM_NODE != - ]] || entry=''
-    say "the managers do not list this host$entry: leaving the swarm to join again"
-  fi
-  leave_swarm
-}
-
-another_manager_answers() {
-  local manager
-  for manager in $MANAGERS; do
-    if answers "$manager" && ! is_silent "$manager"; then return 0; fi
-  done
-  return 1
-}
-
-# Succeeds unless the swarm's node list (KNOWN) contradicts the node ID or the role that this host's engine reports.
-matches_managers_entry() {
-  [[ $KNOWN ]] || return 0
-  [[ $SWARM_STATE != pending ]] || wait_until "$WAIT_SECONDS" "the engine to find its swarm again" knows_its_state || true
-  case $SWARM_STATE in
-    active)
-      local role=worker
-      [[ $SWARM_MANAGER != true ]] || role=manager
-      # For the first manager, KNOWN is just "manager", so only its role is compared. It must stay in the swarm even without
-      # a quorum, because it has the swarm's state.
-      [[ $KNOWN == "$role" || " $KNOWN " == *" $SWARM_NODE:$role "* ]] ;;
-    # A manager's engine stays "pending" forever if the swarm was rebuilt without that manager. So a pending host counts as a
-    # member only if the swarm's node list still has it.
-    pending) [[ $KNOWN == manager || " $KNOWN " == *" $SWARM_NODE:manager "* ]] ;;
-    # The engine of a manager that was removed during its demotion keeps failing to start its swarm, and may report no node ID.
-    error) [[ $KNOWN != nothing ]] ;;
-    *) return 0 ;;
-  esac
-}
-
-knows_its_state() {
-  read_swarm_state
-  [[ -n $SWARM_STATE && $SWARM_STATE != pending ]]
 }
 
 # Tries to join through each manager in turn, and returns 1 if none accepts this host. Each port is probed first, because
@@ -168,8 +115,8 @@ join_through() {
     --header 'Content-Type: application/json' --data-binary @- --write-out '%{http_code}' http://docker/swarm/join 2>&1) || true
   case $answer in
     *200) return 0 ;;
-    # Matches both of Docker's errors: "invalid join token" and "A valid join token is necessary to join this cluster".
-    *"valid join token"*) fail "the swarm refused the join token: it was rotated by hand, or its rotation was set back to an earlier value. Raise the token's rotation by one and run 'pulumi up' again" ;;
+    # The first pattern matches both "invalid join token" and "A valid join token is necessary to join this cluster".
+    *"valid join token"* | *"does not match fingerprint"*) fail "the manager at $1 refused the join token, because the token or the root CA has been rotated. Run 'pulumi up' again, which asks the managers for the current token" ;;
     # The join request times out after 20 s, but the engine continues the join in the background.
     *"Timeout was reached"*) say "the join through $1 continues in the background" ;;
     # The node's new certificate is not valid yet, and any other manager would issue an equally invalid one. Each attempt
@@ -188,12 +135,10 @@ has_recovered() {
 # the only manager, the swarm would be lost.
 leave_failed_join() {
   reason=$(swarm_field .Swarm.Error) || true
-  ! has_expired || fail "the node's certificate expired while the node was off. If the managers have a leader, set swarm.reconcile to another value, or replace the node if it is the first manager. If they have no leader, raise swarm.generation by one"
   if [[ ! $has_tried ]] && ! join_in_progress; then
-    ! is_damaged || fail "the swarm's state on this host is damaged ($reason). Its volumes are not affected. If the other managers have a leader, set swarm.reconcile to another value. Otherwise raise swarm.generation by one. Then run 'pulumi up'; see docs/recovery.md"
     # An engine that could not start its swarm component may retry automatically, so wait before failing.
     wait_until "$WAIT_SECONDS" "the engine to start its swarm" has_recovered && return
-    fail "is a swarm member, but its engine cannot start the swarm: $reason. Repair the engine (see 'journalctl -u docker' on the host) or replace the node; nothing was changed"
+    fail "is a swarm member, but its engine cannot start the swarm: $reason. Nothing was changed. To repair the node, set swarm.reconcile to another value, then run 'pulumi up' again"
   fi
   say "the join failed: $reason"
   docker swarm leave --force >/dev/null 2>&1 || true

@@ -26,7 +26,7 @@ from shared.progress import WAIT_SECONDS, fail, run_step, say, wait_until
 from shared.removal import demote, remove
 from shared.settings import MISSING_LABEL
 from shared.swarm import LEAVING_LABEL, LOCK, change_node, find_node, is_manager, labels_of, leaving
-from shared.swarm import list_nodes, look_at_swarm, membership_lock, name_of, require_manager_of
+from shared.swarm import all_reported, look_at_swarm, membership_lock, name_of, require_manager_of
 from shared.swarm import noted_generation, without_label
 
 # Written if a node could not be spared. Nodes that wait for their turn at that time are not drained.
@@ -204,10 +204,6 @@ def stay(node: str, node_id: str, kept: Json, reason: str) -> NoReturn:
     """Gives a node that cannot be spared its tasks back, and fails."""
     change_node(node, node_id, lambda spec: without_label(leaving(spec, kept["availability"]), LEAVING_LABEL))
     fail(node, f"stays in the swarm, as {reason}")
-
-
-def all_reported() -> bool:
-    return all(node["Status"]["State"] != "unknown" for node in list_nodes())
 
 
 run_step(main)

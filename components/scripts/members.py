@@ -1,40 +1,43 @@
-"""Lists the nodes that the managers know, on the first manager. join.sh compares this list with what each
-host takes itself for.
+"""Reports the swarm's nodes and join tokens. The program runs this on all managers before any host joins
+an existing swarm, or is repaired. It changes nothing.
 
-In: cluster: the swarm's ID. asked: swarm.generation and swarm.reconcile; another value asks again.
-    join_seconds: how long a first manager that joins again may take.
-Out: JSON, for each node its id, role (manager or worker, as it is now), hostname, and name (its label).
-    Before that a line of JSON with the paths that services are pinned to, if there are any.
+In: cluster: the swarm's ID.
+Out: JSON, the `Survey` of swarm/membership/ask-managers.ts. It is secret.
 """
 
 import json
+import time
 
-from client.inspect import inspect_swarm
+from checks.members import describe_members
+from client.inspect import inspect_quorum, inspect_swarm
 from model.mounts import is_path
-from shared.listing import hostname_of
-from shared.progress import WAIT_SECONDS, fail, run_step, wait_until
-from shared.swarm import list_nodes, look_at_swarm, name_of, require_manager_of
+from shared.engine import ask
+from shared.progress import WAIT_SECONDS, retry, run_step, wait_until
+from shared.rotation import is_over, waits_for_dead_nodes
+from shared.swarm import all_reported, look_at_swarm, require_manager_of
+from shared.tokens import join_token
 
 
-def main(node: str, cluster: str, asked: str, join_seconds: int) -> None:
-    wait_until(node, join_seconds, "this host to be a manager", look_at_swarm)
+def main(node: str, cluster: str) -> None:
     require_manager_of(node, cluster)
-    nodes = wait_until(node, WAIT_SECONDS, "the managers to list the nodes", list_nodes)
-    if not nodes:
-        fail(node, "the swarm does not list its nodes")
-    members = [
-        {
-            "id": one["ID"],
-            "role": "manager" if one.get("ManagerStatus") else "worker",
-            "hostname": hostname_of(one),
-            "name": name_of(one),
-        }
-        for one in nodes
-    ]
-    paths = {name for one in inspect_swarm(node).services.values() for name in one.spec.pins if is_path(name)}
-    if paths:
-        print(json.dumps({"paths": sorted(paths)}))
-    print(json.dumps(members))
+    # After an election, the new leader does not know yet which nodes work.
+    wait_until(node, WAIT_SECONDS, "the nodes to report to the leader", all_reported)
+    # The end of a rotation would replace the tokens while a host joins.
+    wait_until(node, WAIT_SECONDS, "the root CA's rotation", lambda: is_over() or waits_for_dead_nodes())
+
+    swarm = inspect_swarm(node)
+    pins = {name for service in swarm.services.values() for name in service.spec.pins}
+    copies = {name for member in swarm.nodes for name in member.copies}
+    settings = retry(node, look_at_swarm)
+    is_locked = settings["Spec"].get("EncryptionConfig", {}).get("AutoLockManagers")
+    survey = {
+        "nodes": describe_members(swarm.nodes, inspect_quorum(swarm.nodes)),
+        "paths": sorted(filter(is_path, pins | copies)),
+        "tokens": {role: join_token(node, settings, role) for role in ("worker", "manager")},
+        "unlockKey": retry(node, lambda: ask("GET", "/swarm/unlockkey"))["UnlockKey"] if is_locked else "",
+        "time": int(time.time()),
+    }
+    print(json.dumps(survey))
 
 
 run_step(main)

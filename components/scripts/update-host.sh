@@ -10,7 +10,6 @@
 LOG=${LOG:-/var/log/digitalocean-swarm-update.log}
 # This file holds the last value of `maintenance` that was applied to this host.
 MAINTAINED=${MAINTAINED:-/var/lib/digitalocean-swarm/maintenance}
-DAEMON_JSON=${DAEMON_JSON:-/etc/docker/daemon.json}
 # apt creates this file if an installed update needs a reboot.
 REBOOT_REQUIRED=${REBOOT_REQUIRED:-/run/reboot-required}
 # This file marks a pending reboot after maintenance. The reboot removes it, because /run is emptied at boot.

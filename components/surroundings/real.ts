@@ -25,6 +25,8 @@ export interface Surroundings {
   machineErrors(): ValidationError[];
   /** Returns whether this machine has OpenSSH's client. */
   hasSsh(): boolean;
+  /** Whether the hosts exist, so that the program can log in to them. */
+  readonly reachesHosts: boolean;
   /** Whether this machine builds the images of a stack. If not, the images only get their names. */
   readonly buildsImages: boolean;
 }
@@ -41,5 +43,6 @@ export const REAL: Surroundings = {
 
   machineErrors,
   hasSsh: () => !spawnSync("ssh", ["-V"], { env: process.env, timeout: 30_000 }).error,
+  reachesHosts: true,
   buildsImages: true,
 };

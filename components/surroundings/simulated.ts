@@ -53,5 +53,6 @@ export const SIMULATED: Surroundings = {
 
   machineErrors: () => [],
   hasSsh: () => true,
+  reachesHosts: false,
   buildsImages: false,
 };

@@ -12,18 +12,26 @@ import type { LastSwarm } from "../last-state/swarm";
 import type { SwarmContext } from "./commands/context";
 import type { Inputs } from "./commands/script";
 
+/** Returns the value whose change repeats every host's join. */
+export const rejoinTriggerOf = ({ generation, reconcile }: Rejoin): string => `${generation} ${reconcile}`;
+
+interface Rejoin {
+  readonly generation: number;
+  readonly reconcile: string;
+}
+
 /**
  * Returns the trigger that makes every host join again when `generation` or `reconcile` changes. Join Commands created by
  * commit 6a7ebbe lack this trigger. They get it only once the user sets one of the two options, so that upgrading this
  * package makes no host join again.
  */
 export function rejoinTriggers(
-  { generation, reconcile }: { readonly generation: number; readonly reconcile: string },
+  { generation, reconcile }: Rejoin,
   bootstrapped: pulumi.Output<{ readonly hasTokens: boolean }>,
 ): pulumi.Output<string[]> {
   // `hasTokens` is false only for a swarm that an older version initialised.
   return bootstrapped.apply(({ hasTokens }) =>
-    hasTokens || generation > 0 || reconcile !== "" ? [`${generation} ${reconcile}`] : [],
+    hasTokens || generation > 0 || reconcile !== "" ? [rejoinTriggerOf({ generation, reconcile })] : [],
   );
 }
 

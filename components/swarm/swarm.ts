@@ -15,8 +15,8 @@ import { refuseRenamedPrefix } from "./backup/prefix";
 import { resolveBackup } from "./backup/resolve";
 import { saveSettings, SwarmContext } from "./commands/context";
 import { DockerApi, type DockerApiOutput } from "./docker-api/docker-api";
-import { initSwarm } from "./membership/bootstrap";
-import { joinTokens, readUnlockKey } from "./membership/credentials";
+import { type Initialised, initSwarm } from "./membership/bootstrap";
+import { readUnlockKey, rotateAndReadTokens, storedTokens } from "./membership/credentials";
 import { permitDeletion, saveDataLabels } from "./membership/data";
 import { type Joined, joinNodes } from "./membership/join";
 import { leave } from "./membership/leave";
@@ -120,8 +120,12 @@ export class Swarm extends pulumi.ComponentResource {
     const swarm = formSwarm(context, api, updates);
     const tunnels = applyTunnel(context, swarm, updates.tunnel);
     const recorded = protectData(context, swarm, tunnels);
+    const { tokens, rotation } = rotateAndReadTokens(context, swarm.initialised, swarm.members, recorded);
     retireRotations(context);
-    const { unlockKey, apiCommands, scheduled } = maintainHosts(context, api, updates, swarm, recorded);
+    const { unlockKey, apiCommands, scheduled } = maintainHosts(context, api, updates, swarm, [
+      recorded,
+      rotation,
+    ]);
 
     const { clusterId, pools } = swarm;
     const nodesOf = (role: Role) =>
@@ -130,8 +134,8 @@ export class Swarm extends pulumi.ComponentResource {
         .flatMap(pool => pool.members.map(member => nodeOutput(member, pool.reconciled)));
     this.context = context;
     this.clusterId = orLastValue(clusterId, lastOutput("Swarm", name, "clusterId"));
-    this.workerToken = swarm.tokens.worker;
-    this.managerToken = swarm.tokens.manager;
+    this.workerToken = tokens.worker;
+    this.managerToken = tokens.manager;
     this.firstManager = swarm.firstHost;
     this.controlAddress = swarm.controlAddress;
     this.managers = existingNodes(nodesOf("manager"), lastOutput("Swarm", name, "managers"));
@@ -148,8 +152,7 @@ export class Swarm extends pulumi.ComponentResource {
 /** A swarm whose nodes have joined, and have their roles, labels and availability. */
 interface FormedSwarm extends Joined {
   readonly clusterId: pulumi.Output<string>;
-  /** The join token for each role. Secret. */
-  readonly tokens: Readonly<Record<Role, pulumi.Output<string>>>;
+  readonly initialised: Initialised;
   readonly pools: readonly SettledPool[];
 }
 
@@ -164,9 +167,10 @@ function formSwarm(context: SwarmContext, api: DockerApi, { software }: UpdatePl
   const initialised = initSwarm(context, software);
   const { clusterId } = initialised.bootstrapped;
 
-  // Step 3: `look_at_swarm` in shared/swarm.py reads the tokens from the engine, like `docker swarm join-token`. They are
-  // part of the secret output of bootstrap.sh.
-  const tokens = joinTokens(context, initialised);
+  // Step 3: `look_at_swarm` in shared/swarm.py reads the tokens from the engine, like `docker swarm join-token`. A new
+  // cluster gets them from the secret output of bootstrap.sh. An existing cluster asks its managers: see
+  // membership/survey.ts.
+  const tokens = storedTokens(context, initialised);
 
   // Step 4: join.sh joins each further host as a worker, like `docker swarm join`.
   const joined = joinNodes(context, initialised.bootstrapped, tokens, api);
@@ -175,7 +179,7 @@ function formSwarm(context: SwarmContext, api: DockerApi, { software }: UpdatePl
   // gives a node's spec the role "manager", and `update_node` in shared/swarm.py sends that spec to the engine.
   const pools = assignRoles(context, clusterId, joined);
 
-  return { ...joined, clusterId, tokens, pools };
+  return { ...joined, clusterId, initialised, pools };
 }
 
 /**
@@ -223,14 +227,14 @@ interface Maintenance {
  * Applies the settings of the running hosts: the Docker API, the timers, the backups, and then the updates of the hosts'
  * software.
  *
- * @param recorded - The Command that records the nodes' data.
+ * @param beforeRestarts - The Commands that must finish before any engine is restarted.
  */
 function maintainHosts(
   context: SwarmContext,
   api: DockerApi,
   { software, timers }: UpdatePlan,
   { clusterId, members, pools }: FormedSwarm,
-  recorded: pulumi.Resource,
+  beforeRestarts: readonly pulumi.Resource[],
 ): Maintenance {
   const { namePrefix, args, settings, parent } = context;
   const settled = pools.map(({ reconciled }) => reconciled);
@@ -240,7 +244,7 @@ function maintainHosts(
   // Changing the Docker API's settings restarts the engines, so such changes are applied only after all nodes have
   // joined and have their roles and labels.
   const change = saveSettings(`${namePrefix}-managers`, settingsOfManagers(args), parent);
-  const apiCommands = api.reconcile(change, [...settled, recorded], unlockKey);
+  const apiCommands = api.reconcile(change, [...settled, ...beforeRestarts], unlockKey);
 
   const scheduled = applySettings(context, members, timers);
   backUp(context, clusterId, change, settled);
@@ -250,7 +254,7 @@ function maintainHosts(
       change: software,
       parallel: args.rollout?.parallel,
       clusterId,
-      after: scheduled.apply(timerCommands => [...apiCommands, ...timerCommands, recorded]),
+      after: scheduled.apply(timerCommands => [...apiCommands, ...timerCommands, ...beforeRestarts]),
       unlockKey,
     });
 

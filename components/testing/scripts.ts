@@ -27,8 +27,6 @@ export function scriptOutput({ create, stdin }: Values): string | undefined {
       return JSON.stringify(joinTokens(String(stdin)));
     case "join.sh":
       return nodeIdOf(String(parameters().advertise).replace(/:\d+$/, ""));
-    case "members.py":
-      return JSON.stringify([{ id: nodeIdOf(name), role: "manager", hostname: "", name: "" }]);
     case "unlock-key.py":
       return `SWMKEY-1-${digitsOf(String(stdin), 43)}`;
     case "deploy-stack.py":

@@ -9,6 +9,7 @@ import {
   STATE,
   steps,
   stranded,
+  withState,
   worker,
 } from "./generation-hosts";
 import { listen, nobody } from "./machine";
@@ -61,10 +62,9 @@ const NEW_SWARM = ["init --advertise-addr", "remove ingress", "network create", 
 
 describe("a later generation, on a host whose join to the lost swarm did not end", () => {
   test.each(["pending", "error"] as const)("leaves it first, and is a new swarm: %s", async state => {
-    const host = new FakeHost().is({ state, manager: false });
-    host.write("root/swarm/docker-state.json", `{"LocalAddr":"10.0.0.2","JoinInProgress":true}`);
+    const host = withState(new FakeHost().is({ state }), `{"LocalAddr":"10.0.0.2","JoinInProgress":true}`);
     expect(await bootstrap(host)).toMatchObject({ code: 0 });
-    expect(steps(host)).toEqual(["leave", ...NEW_SWARM]);
+    expect([host.read(STATE), steps(host)]).toEqual(["", NEW_SWARM]);
   });
 });
 
@@ -73,7 +73,7 @@ describe("a later generation, on a worker of a lost swarm", () => {
     const host = worker();
     const { code, stdout } = await bootstrap(host);
     expect({ code, cluster: clusterIn(stdout) }).toEqual({ code: 0, cluster: "born-cluster" });
-    expect(steps(host)).toEqual(["leave", ...NEW_SWARM]);
+    expect([host.read(STATE), steps(host)]).toEqual(["", NEW_SWARM]);
     expect(host.read("membership")).toBe("2\n");
   });
 

@@ -1,6 +1,5 @@
 /** An engine whose Raft log is damaged may keep the swarm's port open without responding. */
 import { bootstrap, broken, clusterIn, STATE, stranded } from "./generation-hosts";
-import { JOIN } from "./join-input";
 import { listen, nobody } from "./machine";
 
 /** Makes a manager on which a request to the address `silent` times out at once. */
@@ -57,12 +56,4 @@ test("an intact manager is not told that silent ones can run the swarm", async (
     `${address} has its port open, but does not respond`,
   );
   expect(host.engine.changes).toEqual([]);
-});
-
-test("a damaged manager keeps its state if no other manager responds", async () => {
-  const { address } = await listen();
-  const host = manager(address);
-  const { stderr } = await host.run("join", { ...JOIN, KNOWN: "manager", RECONCILE: "1", MANAGERS: address });
-  expect(stderr).toMatch(/error: the swarm's state on this host is damaged/);
-  expect(host.read(STATE)).toBe("{}");
 });

@@ -36,6 +36,16 @@ export function docker(engine: FakeEngine, args: readonly string[], input: strin
   }
   if (line === "node ls --filter role=manager --quiet") return lines(managers(engine).map(({ ID }) => ID));
   if (line === "ps --quiet --filter label=com.docker.swarm.task.id") return lines(engine.containers);
+  if (line === "ps --all --quiet --filter label=com.docker.swarm.task.id")
+    return lines(engine.taskContainers);
+  if (line.startsWith("rm --force")) {
+    engine.changed(line);
+    return "";
+  }
+  if (line.startsWith("node inspect") && args.at(-1) === "self") {
+    const { Status, ManagerStatus } = engine.node(engine.nodeId);
+    return `${Status.State} ${ManagerStatus?.Reachability}\n`;
+  }
   if (line.startsWith("ps --all --quiet --filter")) return "";
   if (line.startsWith("image inspect")) return "";
   if (line === "node ls --quiet") return lines([...engine.nodes.keys()]);
@@ -68,6 +78,8 @@ function info(engine: FakeEngine, view: string): string {
     return lines(engine.voters.map(({ NodeID, Addr }) => `${NodeID} ${Addr}`));
   if (view.startsWith("{{range .Swarm.RemoteManagers}}"))
     return [...engine.nodes.values()].map(({ ManagerStatus }) => `${ManagerStatus?.Addr ?? ""} `).join("");
+  if (view.startsWith('{"isManager"'))
+    return JSON.stringify({ isManager: manager, clusterId: manager && hasLeader ? swarm.ID : "" });
   if (view === "{{.DockerRootDir}}") return root;
   if (view === "{{.Swarm.NodeID}}") return nodeId;
   if (view === "{{.Swarm.Error}}") return error;

@@ -49,6 +49,8 @@ export class FakeEngine {
   public readonly nodes = new Map<string, EngineNode>();
   /** The IDs of the task containers on this host. */
   public containers: string[] = [];
+  /** The IDs of the task containers on this host, including those that have stopped. */
+  public taskContainers: string[] = [];
   public readonly specs = new FakeServices(this.nodes, what => this.changed(what));
   public readonly objects = new FakeObjects(
     what => this.changed(what),

@@ -27,7 +27,7 @@ import { gossip, routesText } from "./machine";
 
 /** The real programs that the scripts find on a host. docker, curl, systemctl and hostname are fakes. */
 const TOOLS =
-  "awk base64 bash cat chmod cp cut date dirname env flock grep gzip head install ln ls mkdir mktemp mv paste python3 rm rmdir sed sh sha256sum sleep sort stat sync tail tar tee timeout tr uniq xargs";
+  "awk base64 bash cat chmod cp cut date df dirname env flock grep gzip head install ln ls mkdir mktemp mv paste python3 rm rmdir sed sh sha256sum sleep sort stat sync tail tar tee timeout tr uniq xargs";
 
 export { SCRIPTS };
 
@@ -87,6 +87,7 @@ export class FakeHost {
     symlinkSync(where("curl"), path.join(this.bin, "real-curl"));
     for (const fake of ["docker", "curl", "systemctl"]) this.install(fake, fake);
     mkdirSync(this.path("units"));
+    this.write("daemon-root.json", JSON.stringify({ "data-root": this.engine.root }));
     this.install("chattr").install("hostname").write("out-hostname", "the-host\n").routes({});
   }
 
@@ -210,6 +211,7 @@ export class FakeHost {
         MARKER: this.path("marker"),
         PROGRESS: this.path("progress"),
         MEMBERSHIP: this.path("membership"),
+        DAEMON_JSON: this.path("daemon-root.json"),
         WRITTEN: this.path("written"),
         RECORDED: this.path("recorded"),
         ABANDONED_LIST: this.path("abandoned"),

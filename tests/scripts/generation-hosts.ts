@@ -25,17 +25,20 @@ function initialised(): FakeHost {
 }
 /** Makes a manager whose swarm has lost its quorum. */
 export const stranded = () => initialised().is({ hasLeader: false });
-/** Makes a host whose engine does not start its swarm. After a restart it is a member, if its state file says so. */
-export function broken(error: string): FakeHost {
-  const host = stranded().is({ state: "error", manager: false, error });
-  host.write(STATE, "{}").install("systemctl");
-  host.engine.when(/^HEAD|^docker info/, () => {
-    if (host.calls().includes("systemctl restart docker.service") && !host.read(STATE))
-      if (host.engine.state === "error") host.is({ state: "inactive", error: "" });
+/** Gives a host a state file. After a restart without that file, the host's engine is in no swarm. */
+export function withState(host: FakeHost, state = "{}"): FakeHost {
+  let hasLeft = false;
+  host.write(STATE, state).engine.when(/^HEAD|^docker info/, () => {
+    if (hasLeft || host.read(STATE) || !host.calls().includes("systemctl restart docker.service")) return;
+    hasLeft = true;
+    host.is({ state: "inactive", error: "" });
   });
   return host;
 }
+/** Makes a host whose engine does not start its swarm. */
+export const broken = (error: string) => withState(stranded().is({ state: "error", manager: false, error }));
 export const EXPIRED =
   "error while loading TLS certificate: certificate (1 - me) not valid after Thu, 01 Jan 2026";
 /** Makes a worker of a swarm whose managers are gone. */
-export const worker = () => new FakeHost().is({ state: "active", manager: false, nodeId: "a-worker" });
+export const worker = () =>
+  withState(new FakeHost().is({ state: "active", manager: false, nodeId: "a-worker" }));

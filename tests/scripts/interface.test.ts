@@ -138,13 +138,13 @@ describe("a command line", () => {
   test("unpacks a new copy, even if others start at the same time, and runs nothing of an incomplete copy", async () => {
     const host = new FakeHost().manager().node("control-node", { Role: "manager" });
     const archive = readFileSync(await scriptArchive().path);
-    const members = () => host.run("members", { CLUSTER: "the-cluster", ASKED: "", JOIN_SECONDS: 1 });
+    const record = () => host.run("record-tunnel", { CLUSTER: "the-cluster", IS_ON: false });
     rmSync(host.path(PLACE));
     mkdirSync(host.path(PLACE));
     writeFileSync(host.path(COPY), archive.subarray(0, 1100));
-    expect(await members()).toMatchObject({ code: 2, stderr: expect.stringMatching(/^tar: /m) as string });
+    expect(await record()).toMatchObject({ code: 2, stderr: expect.stringMatching(/^tar: /m) as string });
     writeFileSync(host.path(COPY), archive);
-    const outcomes = await Promise.all([members(), members(), members(), members()]);
+    const outcomes = await Promise.all([record(), record(), record(), record()]);
     for (const outcome of outcomes) expect(outcome).toMatchObject({ code: 0, stderr: "" });
     expect([host.read(`${PLACE}/shared/lib.sh`), host.read(COPY)]).toEqual([read("shared/lib.sh"), ""]);
   });
@@ -185,6 +185,7 @@ const EVERYTHING = {
 
 /** The scripts that a new cluster has no Command for: the bootstrap or a timer starts them, or they change running hosts. */
 const OTHERS = [
+  "members",
   "report-containers",
   "save-files",
   "report-swarm",
@@ -261,8 +262,6 @@ test("each Command outlives the waits of its script", async () => {
   expect(seconds("demo-bootstrap")).toBeGreaterThan(100 + 4 * 60);
   // The waits: for the boot, its swarm, the join, and the last try.
   expect(seconds("demo-web-0-join")).toBeGreaterThan(100 + 60 + 50 + 60);
-  // The waits: for the control host to join, for its swarm and leader, and for the list.
-  expect(seconds("demo-members")).toBeGreaterThan(50 + 60 + 60);
   // The waits: for the quorum, the engine, its swarm, and the nodes.
   expect(seconds("demo-manager-0-docker-api")).toBeGreaterThan(60 + 60 + 120 + 60);
   // The waits: for the drain, the lock, and the demotion.

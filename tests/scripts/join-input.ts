@@ -15,7 +15,7 @@ export const JOIN: Inputs["join"] = {
   JOIN_SECONDS: 15,
   GENERATION: 0,
   RECONCILE: "",
-  KNOWN: "",
+  IS_FIRST: "",
 };
 
 /** Returns what join.sh prints on a host without data. */

@@ -44,7 +44,7 @@ describe("an inactive host", () => {
     const { code, stdout, stderr } = await join(host, { JOIN_SECONDS: 1, MANAGERS });
     expect([code, stdout, host.engine.changes]).toEqual([1, "", []]);
     expect(stderr).toBe(
-      `web-0: error: could not join within 1 s: no manager of swarm the-cluster answered at: ${MANAGERS}. Check that those managers are running and unlocked ('digitalocean-swarm status' shows their problems), and that this host can reach those addresses. If half of the managers or more are permanently lost, raise swarm.generation by one\n`,
+      `web-0: error: could not join within 1 s: no manager of swarm the-cluster answered at: ${MANAGERS}. Check that this host can reach those addresses. Run 'digitalocean-swarm status', which shows the managers' problems. If half of the managers or more are permanently lost, raise swarm.generation by one\n`,
     );
   });
 
@@ -53,7 +53,7 @@ describe("an inactive host", () => {
       "the swarm has no leader",
       NO_LEADER,
       2,
-      /could not join within 1 s, as half of the managers or more do not answer\. Bring those managers back\. If they are permanently lost, raise swarm\.generation by one \(.*not have a leader/,
+      /could not join within 1 s, because the manager sees no leader \(.*not have a leader.* Run 'digitalocean-swarm status'/,
     ],
     // The second manager is not asked: it would give the same certificate.
     [
@@ -75,13 +75,16 @@ describe("an inactive host", () => {
     expect(stderr).toMatch(said);
   });
 
-  test("says at once that the token is no longer valid", async () => {
-    const host = new FakeHost().is({ joinAnswer: refuse("invalid join token", 400) });
-    const { code, stderr } = await join(host);
-    expect(code).toBe(1);
-    expect(stderr).toMatch(/error: the swarm refused the join token: .*Raise the token's rotation by one/);
-    expect(joined(host)).toHaveLength(1);
-  });
+  test.each(["invalid join token", "remote CA does not match fingerprint"])(
+    "says at once that the token is outdated: %s",
+    async error => {
+      const host = new FakeHost().is({ joinAnswer: refuse(error, 400) });
+      const { code, stderr } = await join(host);
+      expect(code).toBe(1);
+      expect(stderr).toMatch(/error: the manager at .* refused the join token, .* Run 'pulumi up' again/);
+      expect(joined(host)).toHaveLength(1);
+    },
+  );
 
   test("waits for a join that continues in the background, and does not start a second", async () => {
     const host = new FakeHost();
@@ -104,7 +107,7 @@ describe("an inactive host", () => {
     const { code, stderr } = await join(host);
     expect(code).toBe(1);
     expect(stderr).toMatch(
-      /error: is a swarm member, but its engine cannot start the swarm: no space left on device\. .* nothing was changed\n/,
+      /error: is a swarm member, but its engine cannot start the swarm: no space left on device\. Nothing was changed\. /,
     );
     expect(host.engine.changes).toEqual([]);
   });
@@ -161,7 +164,7 @@ describe("python3", () => {
     const host = new FakeHost().uninstall("python3").is({ state: "error", error: "certificate has expired" });
     host.write("root/swarm/docker-state.json", `{"LocalAddr":"10.0.0.2","JoinInProgress":true}`);
     const { code, stderr } = await join(host);
-    expect([code, stderr]).toEqual([1, expect.stringContaining("nothing was changed")]);
+    expect([code, stderr]).toEqual([1, expect.stringContaining("Nothing was changed")]);
     expect(host.engine.changes).toEqual([]);
   });
 });

@@ -31,7 +31,7 @@ describe("if the control host is of a later generation, a node that leaves", () 
     const host = later().is({ hasLeader: false });
     const { code, stderr } = await host.run("leave", VARIABLES);
     expect(code).toBe(1);
-    expect(stderr).toMatch(/error: the swarm has no leader: .* raise swarm.generation by one\n$/);
+    expect(stderr).toMatch(/error: this host \(the-host\) sees no leader\. .*\n$/);
     expect(host.engine.changes).toEqual([]);
   });
 });

@@ -12,7 +12,7 @@ const LEFT = { code: 0, stdout: "", stderr: "web-0: left the swarm\n" };
 describe("a node that leaves", () => {
   test.each([
     [/^GET \/services/, "could not be drained: the swarm does not answer"],
-    [/^GET \/nodes\/gone/, "the swarm has no leader: more than half"],
+    [/^GET \/nodes\/gone/, "this host (the-host) sees no leader"],
   ])("waits if the swarm does not respond to %s, and says so when it gives up", async (asked, why) => {
     const host = new FakeHost().manager().node("gone");
     host.engine.when(asked, times => (times === 1 ? NO_LEADER : undefined));

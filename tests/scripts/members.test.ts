@@ -1,69 +1,129 @@
-import { NO_LEADER } from "./engine-objects";
-import { FakeHost } from "./fake-host";
+/** The program asks the managers for their nodes and tokens. A stand-in for `ssh` runs members.py on fake hosts. */
+import { managerWithState, type Survey, surveySwarm } from "../../components/swarm/membership/ask-managers";
+import { NO_LEADER, type NodeState } from "./engine-objects";
+import { FakeHost, where } from "./fake-host";
 
-const VARIABLES = { CLUSTER: "the-cluster", ASKED: "0 again", JOIN_SECONDS: 1 };
-const swarm = () =>
-  new FakeHost()
-    .manager()
-    .node("m0", {
-      Role: "manager",
-      Reachability: "reachable",
-      Hostname: "swarm-manager-0-a1",
-      labels: { "digitalocean-swarm.node": "manager-0" },
-    })
-    .node("m1", { Role: "manager", Hostname: "swarm-manager-1-b2" })
-    .node("w0", { Hostname: "swarm-web-0-c3", labels: { tier: "web", "digitalocean-swarm.node": "web-0" } });
+const named = (name: string, labels = {}) => ({ labels: { "digitalocean-swarm.node": name, ...labels } });
+const REACHABLE: NodeState = { Role: "manager", Reachability: "reachable" };
+const UNREACHABLE: NodeState = { Role: "manager", Reachability: "unreachable", State: "down" };
 
-test("all nodes are listed with their roles, and a node whose promotion has not ended is a worker", async () => {
-  const host = swarm();
-  const { code, stdout, stderr } = await host.run("members", VARIABLES);
-  expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
-  expect(JSON.parse(stdout)).toEqual([
-    { id: "m0", role: "manager", hostname: "swarm-manager-0-a1", name: "manager-0" },
-    { id: "m1", role: "worker", hostname: "swarm-manager-1-b2", name: "" },
-    { id: "w0", role: "worker", hostname: "swarm-web-0-c3", name: "web-0" },
-  ]);
+/** Makes a manager that sees three managers in these states, and a worker. */
+function manager(...states: NodeState[]): FakeHost {
+  const host = new FakeHost().manager();
+  states.forEach((state, i) => host.node(`m${i}`, { ...state, ...named(`manager-${i}`) }));
+  return host.node("w0", { Hostname: "swarm-web-0-c3", ...named("web-0") });
+}
+const healthy = () => manager(REACHABLE, REACHABLE, REACHABLE);
+
+const { PATH } = process.env;
+afterEach(() => void (process.env.PATH = PATH));
+
+/** Returns a login for each host. The host `off` refuses the connection, and the host `hangs` never responds. */
+function loginsTo(...hosts: (FakeHost | "off" | "hangs")[]) {
+  const machine = new FakeHost().write(
+    "bin/ssh",
+    `#!/bin/bash
+    host=$(sed -n 's/^  HostName //p' "$2")
+    [[ $host != off ]] || { echo "ssh: connect to host off port 22: Connection refused" >&2; exit 255; }
+    [[ $host != hangs ]] || exec sleep 600
+    exec env -i FAKE="$host" PATH="$host/bin" DOCKER_SOCKET="$host/socket" WAIT_SECONDS=1 ${where("bash")} -c "$4"`,
+  );
+  process.env.PATH = machine.bin;
+  return hosts.map((host, i) => ({
+    name: `manager-${i}`,
+    login: { host: typeof host === "string" ? host : host.directory },
+  }));
+}
+const survey = async (...hosts: Parameters<typeof loginsTo>) =>
+  (await surveySwarm(loginsTo(...hosts), "the-cluster")) as Survey;
+const verdicts = ({ nodes }: Survey) => nodes.map(({ id, works, isSpare }) => [id, works, isSpare]);
+
+test("the report has the nodes, the current tokens and the paths with data, and changes nothing", async () => {
+  const host = healthy();
+  host.node(
+    "w1",
+    named("web-1", { [`digitalocean-swarm.data.hex.${Buffer.from("/srv").toString("hex")}`]: "here" }),
+  );
+  const { nodes, time, ...rest } = await survey(host);
+
+  const { Worker: worker, Manager: managerToken } = host.engine.swarm.JoinTokens;
+  expect(rest).toEqual({ paths: ["/srv"], tokens: { worker, manager: managerToken }, unlockKey: "" });
+  expect(nodes[3]).toEqual({
+    id: "w0",
+    name: "web-0",
+    hostname: "swarm-web-0-c3",
+    role: "worker",
+    works: true,
+    isSpare: true,
+    address: "",
+    port: "unchecked",
+  });
+  expect(Math.abs(time - Date.now() / 1000)).toBeLessThan(600);
   expect(host.engine.changes).toEqual([]);
 });
 
-test("a first manager that is about to join again is waited for, as long as a join may take", async () => {
-  const away = () => swarm().is({ state: "inactive", manager: false });
-  const { code, stderr } = await away().run("members", VARIABLES);
-  expect(code).toBe(1);
-  expect(stderr).toMatch(
-    /^web-0: waited 1 s for this host to be a manager: .*\nweb-0: error: .*is not a manager of the swarm \(state: inactive\)/,
-  );
-  const again = away();
-  again.engine.when(/^GET \/swarm/, times => {
-    if (times === 200) again.manager();
-  });
-  expect(await again.run("members", { ...VARIABLES, JOIN_SECONDS: 300 })).toMatchObject({
-    code: 0,
-    stderr: "",
-    stdout: expect.stringContaining('"m0"') as string,
-  });
+test("with autolock, the report has the unlock key", async () => {
+  const host = healthy();
+  Object.assign(host.engine.swarm.Spec, { EncryptionConfig: { AutoLockManagers: true } });
+  expect((await survey(host)).unlockKey).toBe(host.engine.unlockKey);
 });
 
-test("the script tries again if the swarm does not list its nodes for a moment", async () => {
-  const host = swarm();
-  host.engine.when(/^GET \/nodes/, times => (times === 1 ? NO_LEADER : undefined));
-  const { code, stdout } = await host.run("members", VARIABLES);
-  expect([code, (JSON.parse(stdout) as unknown[]).length]).toEqual([0, 3]);
-  const deaf = swarm();
-  deaf.engine.when(/^GET \/nodes/, () => NO_LEADER);
-  expect(await deaf.run("members", VARIABLES)).toEqual({
-    code: 1,
-    stdout: "",
-    stderr:
-      "web-0: waited 60 s for the managers to list the nodes: rpc error: The swarm does not have a leader.\nweb-0: error: the swarm does not list its nodes\n",
-  });
+test("only a manager that the working managers do not need is spare", async () => {
+  const report = await survey(manager(REACHABLE, REACHABLE, UNREACHABLE));
+  expect(verdicts(report).slice(0, 3)).toEqual([
+    ["m0", true, false],
+    ["m1", true, false],
+    ["m2", false, true],
+  ]);
+  expect(report.nodes[2]?.port).toBe("closed");
+
+  // Both of these managers still vote, but their repairs would run at the same time.
+  const stillVoting = { ...REACHABLE, State: "down" } as const;
+  expect(verdicts(await survey(manager(REACHABLE, stillVoting, stillVoting))).slice(1, 3)).toEqual([
+    ["m1", false, false],
+    ["m2", false, false],
+  ]);
 });
 
-test("another swarm's nodes are not listed", async () => {
-  const host = swarm().manager("theirs");
-  expect(await host.run("members", VARIABLES)).toMatchObject({
-    code: 1,
-    stdout: "",
-    stderr: expect.stringMatching(/belongs to swarm theirs, not to the-cluster/) as string,
-  });
+test("a node counts as down only once it has had the time to report to a new leader", async () => {
+  const host = healthy().node("w0", { State: "unknown" });
+  host.engine.when(/^GET \/nodes/, times => times === 2 && host.node("w0"));
+  expect(verdicts(await survey(host))[3]).toEqual(["w0", true, true]);
+});
+
+test.each(["off", "hangs"] as const)(
+  "a first manager that is %s neither fails nor delays the report",
+  async first => {
+    expect((await survey(first, healthy(), healthy())).nodes).toHaveLength(4);
+  },
+);
+
+test("the majority's report counts, and not that of a manager that has become a swarm of its own", async () => {
+  const alone = manager(REACHABLE, { State: "down" }, { State: "down" });
+  const majority = () => manager(UNREACHABLE, REACHABLE, REACHABLE);
+  const report = await survey(alone, majority(), majority());
+  expect(report.nodes.map(({ works }) => works)).toEqual([false, true, true, true]);
+});
+
+test("without a leader in this swarm, each manager's error is returned", async () => {
+  const leaderless = healthy();
+  leaderless.engine.when(/^GET \/swarm/, () => NO_LEADER);
+  const failures = await surveySwarm(loginsTo("off", leaderless, healthy().manager("theirs")), "the-cluster");
+  expect(failures).toMatchObject([
+    { name: "manager-0", reason: "ssh: connect to host off port 22: Connection refused" },
+    { name: "manager-1", reason: expect.stringMatching(/^this host .* sees no leader/) as string },
+    { name: "manager-2", reason: expect.stringMatching(/belongs to swarm theirs/) as string },
+  ]);
+});
+
+test.each<[string, () => FakeHost[], string | undefined]>([
+  [
+    "the first manager, if it has the state",
+    () => [healthy().is({ hasLeader: false }), healthy()],
+    "manager-0",
+  ],
+  ["a later manager otherwise", () => [new FakeHost(), healthy().is({ hasLeader: false })], "manager-1"],
+  ["no manager of another swarm", () => [new FakeHost(), healthy().manager("theirs")], undefined],
+])("a recovery runs on %s", async (_, hosts, expected) => {
+  expect(await managerWithState(loginsTo(...hosts()), "the-cluster")).toBe(expected);
 });

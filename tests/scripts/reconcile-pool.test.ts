@@ -149,7 +149,7 @@ describe("refusals", () => {
     const { code, stderr } = await host.run("reconcile-pool", variables("worker", roster({ nodeId: "w" })));
     expect(code).toBe(1);
     expect(stderr).toMatch(
-      /node-0: waited 60 s for the swarm to answer: .*not have a leader.*\nnode-0: error: the swarm has no leader: .* must be up, and reach each other\. .*\n$/,
+      /node-0: waited 60 s for the swarm to answer: .*not have a leader.*\nnode-0: error: this host \(the-host\) sees no leader\. .*\n$/,
     );
   });
 
@@ -175,13 +175,13 @@ describe("refusals", () => {
     const { code, stderr } = await run(host);
     expect(code).toBe(1);
     expect(stderr).toMatch(
-      /waited 60 s for the engine and the managers' leader: .*\nweb-0: error: the swarm has no leader: more than half/,
+      /waited 60 s for the engine and the managers' leader: .*\nweb-0: error: this host \(the-host\) sees no leader/,
     );
     host.engine.when(/^GET \/info/, () => host.is({ hasLeader: true }));
     expect((await run(host)).code).toBe(0);
   });
 
-  test("a manager that reaches the others but finds no leader says that they do not reach it", async () => {
+  test("a manager that reaches the others but sees no leader names no cause", async () => {
     const others = [await listen(), await listen()];
     const host = new FakeHost().manager().is({ hasLeader: false }).node("control-node", MANAGER);
     others.forEach(({ address }, i) => {
@@ -192,13 +192,9 @@ describe("refusals", () => {
     });
     const { code, stderr } = await run(host);
     expect(code).toBe(1);
-    const port = others[0]?.address.split(":")[1] ?? "";
-    expect(stderr).toContain(
-      `web-0: error: this host (the-host) finds no leader. It reaches the managers at ${others.map(({ address }) => address).join(" ")}, but those managers cannot connect to it. Open its port ${port}/tcp to the managers`,
-    );
-    // One of two others is not a majority, so there is no leader.
-    await others[0]?.close();
-    expect((await run(host)).stderr).toContain("error: the swarm has no leader: more than half");
+    expect(stderr).toMatch(/error: this host \(the-host\) sees no leader\. Run 'digitalocean-swarm status'/);
+    // The other managers may have a leader, so a recovery could replace the healthy majority.
+    expect(stderr).not.toMatch(/generation|replace/);
   });
 
   test("a full disk is reported with advice, and a broken Raft log with the engine's own message", async () => {

@@ -33,6 +33,24 @@ describe("a rotation of the root CA", () => {
     expect(host.engine.swarm.Spec.Labels).toMatchObject({ [`${LABEL}.root-ca`]: "2" });
   });
 
+  test("that nobody has requested is awaited, because its end replaces the tokens", async () => {
+    const host = ends(seen());
+    host.engine.swarm.RootRotationInProgress = true;
+    expect(await rotateAll(host, { AWAITS_CA: false })).toMatchObject({ code: 0, stderr: "" });
+    expect([host.engine.swarm.RootRotationInProgress, host.engine.changes]).toEqual([false, []]);
+  });
+
+  test("that nobody has requested does not fail the update if it waits for a node that is down", async () => {
+    const host = seen().node("b", { Hostname: "web-1", State: "down" });
+    Object.assign(host.engine.swarm, {
+      RootRotationInProgress: true,
+      TLSInfo: { CertIssuerPublicKey: "new" },
+    });
+    const { code, stderr } = await rotateAll(host, { AWAITS_CA: false });
+    expect(code).toBe(0);
+    expect(stderr).toMatch(/^web-0: warning: a rotation of the root CA waits for these nodes: web-1\./);
+  });
+
   test("names the nodes that it waits for in vain", async () => {
     const host = seen().node("a", { Hostname: "web-0" });
     host.engine.swarm.TLSInfo = { CertIssuerPublicKey: "new" };

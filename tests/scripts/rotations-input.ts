@@ -21,5 +21,9 @@ export const bounds = { LOCK_SECONDS: 1 };
 /** Asks for these rotations, and for no others. */
 export function rotateAll(host: FakeHost, rotations: Partial<Inputs["rotate"]>): Promise<Outcome> {
   const none = { CA_ROTATION: 0, WORKER_TOKEN_ROTATION: 0, MANAGER_TOKEN_ROTATION: 0 };
-  return host.run("rotate", { CLUSTER, ...none, ROTATE_SECONDS: 15, ...rotations }, { bounds });
+  return host.run(
+    "rotate",
+    { CLUSTER, ...none, ROTATE_SECONDS: 15, AWAITS_CA: true, ...rotations },
+    { bounds },
+  );
 }

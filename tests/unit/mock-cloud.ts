@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 
+import type { Failure, Survey } from "../../components/swarm/membership/ask-managers";
 import { swarmMocks } from "../../components/testing";
 
 type Values = Record<string, unknown>;
@@ -22,8 +23,10 @@ export interface MockOptions {
   };
   /** Address that the swarm was initialised at; by default the first manager's current one. */
   readonly bornAt?: string;
-  /** The managers' list of the nodes that they know. */
-  readonly members?: string;
+  /** What the managers report before a join in an existing swarm. @default SURVEY */
+  readonly survey?: Survey | Failure[];
+  /** The name of the manager that has the swarm's state in a recovery. */
+  readonly survivor?: string;
   /** The output of the hosts' login shells before each answer, and after it. */
   readonly shell?: { readonly before: string; readonly after: string };
   /** Hostname of the host that initialised the swarm; by default the first manager's. */
@@ -39,6 +42,14 @@ export interface MockOptions {
 export const FIRST_TOKENS = { worker: "SWMTKN-1-first-worker", manager: "SWMTKN-1-first-manager" };
 /** The join tokens after a rotation. */
 export const SECOND_TOKENS = { worker: "SWMTKN-1-second-worker", manager: "SWMTKN-1-second-manager" };
+/** The report of managers whose tokens somebody has rotated by hand. */
+export const SURVEY: Survey = {
+  nodes: [],
+  paths: [],
+  tokens: { worker: "SWMTKN-1-asked-worker", manager: "SWMTKN-1-asked-manager" },
+  unlockKey: "",
+  time: 1_000_000,
+};
 export const CLUSTER_ID = "cluster0000000000000000000";
 export const COMMAND = "command:remote:Command";
 export const DROPLET = "digitalocean:index/droplet:Droplet";
@@ -154,13 +165,8 @@ function fixedOutputs(type: string, name: string, given: Values, options: MockOp
   }
 }
 
-function fixedStdout(
-  name: string,
-  stdout: string,
-  { bootstrapped, bornAt, bornOn, members }: MockOptions,
-): string {
+function fixedStdout(name: string, stdout: string, { bootstrapped, bornAt, bornOn }: MockOptions): string {
   if (name.endsWith("-rotation")) return stdout && JSON.stringify(SECOND_TOKENS);
-  if (name.endsWith("-members")) return members ?? stdout;
   if (name.endsWith("-unlock-key")) return "SWMKEY-1-demo";
   if (!/-bootstrap(-g\d+)?$/.test(name)) return stdout;
 

@@ -5,7 +5,8 @@ import * as pulumi from "@pulumi/pulumi";
 
 import * as git from "../../components/common/git";
 import * as silence from "../../components/ssh/silence";
-import { accountMocks, COMMAND, type MockOptions } from "./mock-cloud";
+import * as managers from "../../components/swarm/membership/ask-managers";
+import { accountMocks, COMMAND, type MockOptions, SURVEY } from "./mock-cloud";
 import { Stillness } from "./stillness";
 import { unwrap } from "./unwrap";
 
@@ -18,6 +19,7 @@ export {
   type MockOptions,
   RUNNING,
   SECOND_TOKENS,
+  SURVEY,
 } from "./mock-cloud";
 
 /** The registration of one resource. */
@@ -64,6 +66,8 @@ export interface Recording {
   /** The outputs of all resources by URN, as the next `up` finds them in the state. */
   readonly state: Record<string, { outputs: Record<string, unknown> }>;
   readonly warnings: string[];
+  /** For each time that the program has asked the managers, the addresses that it has logged in to. */
+  readonly surveys: string[][];
   /** The provider functions that were called, by the last part of their token, and the provider that each was sent to. */
   readonly calls: { readonly name: string; readonly provider: string }[];
 }
@@ -144,6 +148,12 @@ export async function startRecording(options: MockOptions = {}, engine?: Engine)
   const state: Recording["state"] = {};
   record(pulumi.runtime.getMonitor() as unknown as Monitor, resources, state, stillness);
   jest.spyOn(silence, "isPortOpen").mockResolvedValue(!options.areOff);
+  const surveys: string[][] = [];
+  jest.spyOn(managers, "surveySwarm").mockImplementation(hosts => {
+    surveys.push(hosts.map(({ login }) => login.host));
+    return Promise.resolve(options.survey ?? SURVEY);
+  });
+  jest.spyOn(managers, "managerWithState").mockResolvedValue(options.survivor);
   jest.spyOn(git, "originOf").mockImplementation(originOnce);
   // A test that reads the notes has its own mock.
   if (!jest.isMockFunction(pulumi.log.info)) jest.spyOn(pulumi.log, "info").mockResolvedValue();
@@ -156,6 +166,7 @@ export async function startRecording(options: MockOptions = {}, engine?: Engine)
     resources,
     state,
     warnings,
+    surveys,
     calls,
     tree: () => resources.map(({ type, name, parent }) => `${short(type)} ${name} < ${parent}`).sort(),
     list: () => resources.map(({ type, name }) => `${short(type)} ${name}`).sort(),

@@ -1,6 +1,9 @@
-import { makeCluster, ONE_NODE, sharedCluster } from "./cluster";
+import { makeCluster, sharedCluster } from "./cluster";
+import { programOf } from "./edits";
 import { FIRST_TOKENS, isSecret, type Recording, SECOND_TOKENS, valueOf } from "./mocks";
+import { outputsOfCluster } from "./partial-updates";
 import { sentTo, tokenOf as joinsWith } from "./sent";
+import { keyOf, runUpdate } from "./updates";
 
 const tokenOf = (world: Recording, node: string) => joinsWith(world, `demo-${node}-join`);
 const ROTATES = /timeout \d+ python3 -ES rotate\.py /;
@@ -31,36 +34,40 @@ test("a cluster that was initialised with rotations uses its first tokens, and n
 });
 
 test.each(["workerTokenRotation", "managerTokenRotation", "caRotation"])(
-  "after another `%s`, joins use the current tokens",
+  "another `%s` rotates after all repairs, changes the outputs, and runs no join",
   async rotation => {
-    const bootstrapped = { [rotation.replace("Token", "")]: 1 };
-    const world = await makeCluster({ swarm: { [rotation]: 2 } }, { bootstrapped });
+    const last = await runUpdate(programOf({}));
+    const world = await runUpdate(programOf({ swarm: { [rotation]: 2 } }), { last });
     const rotated = world.get("demo-rotation");
     expect(rotated.inputs.create).toMatch(ROTATES);
     expect([rotated.inputs.update, rotated.inputs.delete]).toEqual([undefined, undefined]);
     const none = { WORKER_TOKEN_ROTATION: "0", MANAGER_TOKEN_ROTATION: "0", CA_ROTATION: "0" };
     const key = rotation.replace(/[A-Z]/g, letter => `_${letter}`).toUpperCase();
-    expect(sentTo(world, "demo-rotation")).toMatchObject({ ...none, [key]: "2" });
-    expect([rotated.replaceOnChanges.includes("stdin"), rotated.deleteBeforeReplace]).toEqual([true, true]);
-    const { triggers } = (await sharedCluster()).get("demo-web-0-join").inputs;
-    expect(world.get("demo-web-0-join").inputs.triggers).toEqual(triggers);
-    expect(tokenOf(world, "web-0")).toBe(SECOND_TOKENS.worker);
-    expect(tokenOf(world, "manager-0")).toBe(SECOND_TOKENS.manager);
-    for (const output of [world.cluster.workerToken, world.cluster.managerToken])
-      expect(await isSecret(output)).toBe(true);
+    const AWAITS_CA = String(rotation === "caRotation");
+    expect(sentTo(world, "demo-rotation")).toMatchObject({ ...none, [key]: "2", AWAITS_CA });
+
+    expect(rotated.deleteBeforeReplace).toBe(true);
+    expect(rotated.dependencies).toContain("Command demo-data");
+    expect([...world.operations].filter(([, operation]) => operation !== "same")).toEqual([
+      [keyOf(rotated), "replace"],
+    ]);
+    expect(world.surveys).toEqual([]);
+    expect(outputsOfCluster(world).workerToken).toBe(SECOND_TOKENS.worker);
   },
 );
 
 test("the tokens of a swarm that an earlier release initialised are read by the Command for rotations", async () => {
   const world = await makeCluster({}, { bootstrapped: { isOfEarlierRelease: true } });
   expect(world.get("demo-rotation").inputs.create).toMatch(ROTATES);
-  expect(tokenOf(world, "web-0")).toBe(SECOND_TOKENS.worker);
   expect(await valueOf(world.cluster.managerToken)).toBe(SECOND_TOKENS.manager);
+  for (const output of [world.cluster.workerToken, world.cluster.managerToken])
+    expect(await isSecret(output)).toBe(true);
 });
 
 test("a rotation that is taken back runs the script, which refuses the earlier number", async () => {
-  const urn = "urn:pulumi:test::p::digitalocean-swarm:index:Swarm$command:remote:Command::demo-rotation";
-  const readStackResourceOutputs = () => ({ outputs: { [urn]: { outputs: { create: "it ran" } } } });
-  const world = await makeCluster(ONE_NODE, { answers: { readStackResourceOutputs } });
+  const first = await runUpdate(programOf({}));
+  const last = await runUpdate(programOf({ swarm: { caRotation: 1 } }), { last: first });
+  const world = await runUpdate(programOf({}), { last });
+  expect(world.operations.get(keyOf(world.get("demo-rotation")))).toBe("replace");
   expect(world.get("demo-rotation").inputs.create).toMatch(ROTATES);
 });

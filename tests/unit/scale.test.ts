@@ -34,10 +34,10 @@ test.each([
   );
 });
 
-test("adding a node changes the inputs of its pool's Command and of the data labels' Command only", async () => {
+test("adding a node changes the inputs of its pool's Command, the data labels' Command and the tokens' Command only", async () => {
   const before = await makeCluster({ ...ONE_NODE, workers: { web: { count: 1 }, db: { count: 1 } } });
   const after = await makeCluster({ ...ONE_NODE, workers: { web: { count: 2 }, db: { count: 1 } } });
-  expect(changed(before, after)).toEqual(["demo-data", "demo-web-reconcile"]);
+  expect(changed(before, after)).toEqual(["demo-data", "demo-rotation", "demo-web-reconcile"]);
 });
 
 test("`skip` and revisions name the nodes, and a node's own revision overrides its pool's", async () => {
@@ -115,7 +115,7 @@ describe("replacing a host changes what it must and nothing else", () => {
   ])("%s", async (node, names) => {
     const before = await sharedCluster();
     const after = await makeCluster({}, { generations: { [`demo-${node}`]: 1 }, bornAt: "10.110.0.10:2377" });
-    expect(changed(before, after)).toEqual(["demo-data", ...names].sort());
+    expect(changed(before, after)).toEqual(["demo-data", "demo-rotation", ...names].sort());
     const triggers = (world: Recording, name: string) => world.get(name).inputs.triggers;
     for (const other of ["manager-0", "manager-1", "manager-2", "web-0", "web-1"])
       for (const name of [`demo-${other}-join`, `demo-${other}-leave`])
@@ -125,7 +125,9 @@ describe("replacing a host changes what it must and nothing else", () => {
       .map(one => one.name)
       .filter(name => JSON.stringify(triggers(before, name)) !== JSON.stringify(triggers(after, name)));
     const own = ["backup", "docker-api", "join", "leave"].map(what => `demo-${node}-${what}`);
-    expect(replaced.sort()).toEqual(["demo-data", ...own.filter(name => names.includes(name))]);
+    expect(replaced.sort()).toEqual(
+      ["demo-data", ...own.filter(name => names.includes(name)), "demo-rotation"].sort(),
+    );
   });
 });
 

@@ -1,7 +1,15 @@
 /** Runs a program several times under mocks, and keeps, updates, replaces or skips each resource as Pulumi's engine does. */
 import { isDeepStrictEqual } from "node:util";
 
-import { COMMAND, type Engine, quiet, type Recorded, type Recording, startRecording } from "./mocks";
+import {
+  COMMAND,
+  type Engine,
+  type MockOptions,
+  quiet,
+  type Recorded,
+  type Recording,
+  startRecording,
+} from "./mocks";
 import { after } from "./next-up";
 import { UNKNOWN } from "./unwrap";
 
@@ -12,9 +20,8 @@ export interface Update extends Recording {
   readonly operations: ReadonlyMap<string, Operation>;
 }
 
-interface UpdateOptions {
+interface UpdateOptions extends Pick<MockOptions, "preview" | "survey" | "survivor"> {
   readonly last?: Update;
-  readonly preview?: boolean;
   /** Whether `--target` or `--exclude` leaves a resource out. */
   readonly skips?: (resource: Recorded) => boolean;
 }
@@ -23,7 +30,7 @@ export const keyOf = ({ type, name }: Recorded) => `${type}::${name}`;
 
 export async function runUpdate(
   program: () => unknown,
-  { last, preview, skips }: UpdateOptions = {},
+  { last, preview, skips, ...managers }: UpdateOptions = {},
 ): Promise<Update> {
   const operations = new Map<string, Operation>();
   const engine: Engine = async (resource, create) => {
@@ -43,7 +50,10 @@ export async function runUpdate(
   };
   // The droplets of a later update get other IDs and addresses than the first droplets.
   const generations = new Proxy({}, { get: () => (last ? 1 : 0) });
-  const recording = await startRecording({ preview, generations, answers: last && after(last) }, engine);
+  const recording = await startRecording(
+    { ...managers, preview, generations, answers: last && after(last) },
+    engine,
+  );
   program();
   await quiet();
   return { ...recording, operations };

@@ -87,7 +87,7 @@ test("a new cluster runs only the Commands that form it; those for backups and t
   );
 });
 
-test("nodes leave and tokens rotate through the control endpoint; the rest dials the node itself or the first manager", async () => {
+test("nodes leave through the control endpoint; the rest dials the node itself or the first manager", async () => {
   const args = {
     managers: { count: 1 },
     swarm: { autolock: true, reconcile: "1" },
@@ -98,9 +98,8 @@ test("nodes leave and tokens rotate through the control endpoint; the rest dials
     bootstrap: FIRST,
     data: FIRST,
     "delete-data": FIRST,
-    rotation: CONTROL,
+    rotation: FIRST,
     "unlock-key": CONTROL,
-    members: FIRST,
     "manager-0-join": FIRST,
     "manager-reconcile": FIRST,
     "manager-0-leave": CONTROL,

@@ -25,8 +25,8 @@ const RUNS_LATER = [
   ...["shop", "ingress"].flatMap(stack => [`${stack}-stack-remove-${stack}`, `${stack}-stack-scripts`]),
   ...["ca-rotation", "manager-token-rotated", "worker-token-rotated"],
 ];
-/** The Command that may be replaced, which only reads. No pool is reconciled, because one of its nodes may be off. */
-const RUNS_ANEW = ["unlock-key"];
+/** The Commands that may be replaced, which only read. No pool is reconciled, because one of its nodes may be off. */
+const RUNS_ANEW = ["unlock-key", "rotation"];
 /** The Commands that point the nodes' timers to the new scripts, and the copies that they need. */
 const TIMERS = [...NODES, "db-0"].flatMap(node =>
   ["alerts", "volume-backups", "scripts"].map(name => `${node}-${name}`),
@@ -240,7 +240,8 @@ describe.each(RECENT_STATES)("the cluster of %s", (_title, kept) => {
         .filter(name => patterns.some(pattern => pattern.test(name)))
         .sort();
     const timers = named(/-\d-(alerts|volume-backups)$/);
-    const replaced = [...timers, ...named(/^manager-\d-scripts$/)].sort();
+    // Up to 0.11.0, the join tokens in the state may be outdated, so they are read again.
+    const replaced = [...timers, ...named(/^manager-\d-scripts$/, /^rotation$/)].sort();
     const copiesOnWorkers = named(/^(worker|db)-\d-scripts$/);
     const updated = named(/^manager-\d-(backup|docker-api)$/, /-\d-leave$/, /-stack-(scripts|remove-\w+)$/);
 

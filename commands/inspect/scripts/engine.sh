@@ -1,22 +1,6 @@
 # shellcheck shell=bash
 # The part of inspect.sh that finds out why Docker does not run, and whether its firewall rules are in place.
 
-DAEMON_JSON=${DAEMON_JSON:-/etc/docker/daemon.json}
-
-# Prints the data root of an engine that does not respond.
-configured_data_root() {
-  sed -n 's/.*"data-root": *"\([^"]*\)".*/\1/p' "$DAEMON_JSON" 2>/dev/null
-}
-
-# Prints for how many seconds Docker has run, or the host if Docker does not run. Prints nothing if Docker keeps crashing.
-seconds_since_start() {
-  local unit pid=1
-  unit=$(systemctl show --property MainPID,NRestarts docker.service 2>/dev/null)
-  [[ ! $unit =~ NRestarts=([2-9]|[1-9][0-9]) ]] || return 0
-  [[ ! $unit =~ MainPID=([1-9][0-9]*) ]] || pid=${BASH_REMATCH[1]}
-  ps -o etimes= -p "$pid"
-}
-
 # Prints the fields about the systemd unit of an engine that does not respond.
 print_engine_unit() {
   if [[ $(systemctl is-enabled docker.service 2>/dev/null) == masked* ]]; then

@@ -77,7 +77,6 @@ print_host() {
   local root images
   root=$(sed -n 's/.*"DockerRootDir":"\([^"]*\)".*/\1/p' <<<"$1")
   root=${root:-$(configured_data_root)}
-  root=${root:-/var/lib/docker}
   print_field data-root "$root"
   if [ -n "$1" ]; then print_container_rules "$1"; else print_engine_unit; fi
   # containerd's image store, the default from Docker 29 on, ignores `data-root`. If the engine uses that store, measure

@@ -5,7 +5,6 @@
 . shared/engine-unit.sh
 
 # In: CA, CERTIFICATE, KEY (secret); UNLOCK_KEY (secret) of a manager that may be locked.
-DAEMON_JSON=${DAEMON_JSON:-/etc/docker/daemon.json}
 
 # Turns on the Docker API over TLS, and restarts the engine. Turns the API off again if the engine does not start.
 serve() {

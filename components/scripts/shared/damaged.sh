@@ -20,16 +20,3 @@ is_silent() {
   curl --silent --noproxy '*' --max-time 10 --output /dev/null "https://$1" || status=$?
   ((status == timed_out))
 }
-
-# Takes this host out of its swarm by renaming the folder with the swarm's state. `docker swarm leave` would delete the files.
-set_damaged_state_aside() {
-  local folder kept
-  folder=$(swarm_field .DockerRootDir)/swarm
-  kept=$folder.damaged-$(date --utc +%Y%m%dT%H%M%SZ)
-  save_mounts
-  save_files
-  systemctl stop docker.service
-  mv "$folder" "$kept"
-  restart_engine || fail "the engine did not start again; see 'journalctl -u docker'"
-  say "warning: the swarm's state on $NODE was damaged. The damaged files are kept in $kept"
-}

@@ -5,6 +5,15 @@ DOCKER_LIST=/etc/apt/sources.list.d/docker.list
 
 engine_version() { dockerd --version | sed -E 's/^Docker version ([0-9.]+).*/\1/'; }
 
+DAEMON_JSON=${DAEMON_JSON:-/etc/docker/daemon.json}
+
+# Prints the folder in which Docker stores its data, according to its settings. This works while the engine is down.
+configured_data_root() {
+  local root
+  root=$(sed -n 's/.*"data-root": *"\([^"]*\)".*/\1/p' "$DAEMON_JSON" 2>/dev/null) || true
+  echo "${root:-/var/lib/docker}"
+}
+
 # Prints the version of the running engine, or nothing if no engine responds.
 running_version() { docker version --format '{{.Server.Version}}' 2>/dev/null | sed 's/[^0-9.].*//' || true; }
 
@@ -90,6 +99,15 @@ engine_has_failed() {
   local unit
   unit=$(systemctl show --property ActiveState,NRestarts docker.service 2>/dev/null) || return
   [[ $unit == *ActiveState=failed* || ($unit == *ActiveState=activating* && $unit =~ NRestarts=([2-9]|[1-9][0-9])) ]]
+}
+
+# Prints for how many seconds Docker has run, or the host if Docker does not run. Prints nothing if Docker keeps crashing.
+seconds_since_start() {
+  local unit pid=1
+  unit=$(systemctl show --property MainPID,NRestarts docker.service 2>/dev/null)
+  [[ ! $unit =~ NRestarts=([2-9]|[1-9][0-9]) ]] || return 0
+  [[ ! $unit =~ MainPID=([1-9][0-9]*) ]] || pid=${BASH_REMATCH[1]}
+  ps -o etimes= -p "$pid"
 }
 
 # A panic's stack trace can have thousands of lines.

@@ -82,18 +82,6 @@ resume_preparation() {
   [[ ! -e $CLOUD/boot-finished ]] || systemd-run --quiet sh "$CLOUD/scripts/runcmd"
 }
 
-# Leaves the swarm by force, and updates SWARM_STATE. The request times out while the engine is trying to reach the managers,
-# so it is repeated.
-leave_swarm() {
-  local answer
-  save_mounts
-  save_files
-  wait_until "$WAIT_SECONDS" "the engine to leave its swarm" has_left ||
-    fail "the engine could not leave its swarm: $answer. Run 'systemctl restart docker' on the host, then run 'pulumi up' again"
-  read_swarm_state
-}
-has_left() { answer=$(docker swarm leave --force 2>&1); }
-
 # record_membership TEXT: replaces the membership file atomically, so that no reader sees a partly written file.
 record_membership() {
   mkdir -p "$(dirname "$MEMBERSHIP")"

@@ -60,14 +60,14 @@ read_swarm_state() {
   local -r view='{{if .ID}}{{with .Swarm}}{{.LocalNodeState}} {{.ControlAvailable}} {{or .NodeID "-"}} {{with .Cluster}}{{or .ID "-"}}{{else}}-{{end}} {{.Error}}{{end}}{{end}}'
   local reason=
   # shellcheck disable=SC2034 # the scripts that source this file read these variables
-  read -r SWARM_STATE SWARM_MANAGER SWARM_NODE SWARM_CLUSTER reason < <(docker info --format "$view" 2>/dev/null) || true
+  read -r SWARM_STATE SWARM_MANAGER SWARM_NODE SWARM_CLUSTER reason < <(timeout 60 docker info --format "$view" 2>/dev/null) || true
   # Treat the state "error" as "active" if no reason is given. A working node reports that state after its engine has
   # automatically restarted the swarm component: https://github.com/moby/moby/blob/v28.5.2/daemon/cluster/noderunner.go
   # (cancelReconnect)
   [[ $SWARM_STATE != error || $SWARM_NODE == - || $reason ]] || SWARM_STATE=active
 }
 # swarm_field FIELD: prints a field of `docker info` that read_swarm_state does not read.
-swarm_field() { docker info --format "{{$1}}" 2>/dev/null; }
+swarm_field() { timeout 60 docker info --format "{{$1}}" 2>/dev/null; }
 
 # Succeeds if the host has Python 3.9 or newer, which the scripts on managers need. Some hosts have the interpreter without
 # the standard library, so this also looks for the json module. It does not import the module, which is slow on a small host.

@@ -1,10 +1,12 @@
 # shellcheck shell=bash
 # For bootstrap.sh: recovers from a lost quorum, after the user has raised GENERATION. If this host has the swarm's state, it
-# becomes the swarm's only manager. Otherwise it leaves the old swarm, so that bootstrap.sh initialises a new swarm.
+# becomes the swarm's only manager. Otherwise it leaves the old swarm, so that bootstrap.sh initialises a new swarm. The
+# program chooses a host with the state if there is any: see swarm/membership/recovery-host.ts.
 # The functions use the input of bootstrap.sh, and its functions `init` and `has_leader`.
 . shared/host.sh
 . shared/expired.sh
 . shared/damaged.sh
+. shared/set-aside.sh
 
 # Succeeds if this host has the swarm's state, but its engine cannot start the swarm: the node's certificate has expired, or
 # an earlier recovery was interrupted.
@@ -16,13 +18,13 @@ leave_lost_swarm() {
   [[ $SWARM_STATE != inactive ]] || return 0
   [[ $SWARM_STATE == active && $SWARM_MANAGER != true ]] || join_in_progress || is_damaged || return 0
   refuse_if_others_serve_swarm
-  if is_damaged; then set_damaged_state_aside; else leave_swarm; fi
+  save_before_restart
+  set_state_aside
 }
 
 # Fails if another manager is still running a swarm, because a new swarm would take over the nodes of that swarm.
 refuse_if_others_serve_swarm() {
   local name address
-  local how="Save each volume of the managers with lower numbers to a separate file, with 'digitalocean-swarm volumes export --stop --from NODE NAME >NODE-NAME.tar.part && mv NODE-NAME.tar.part NODE-NAME.tar'. Then add those numbers to managers.skip, which removes those managers"
   while read -r -u 3 name address; do
     [[ -n $address ]] || continue
     answers "$address" || continue
@@ -35,13 +37,9 @@ refuse_if_others_serve_swarm() {
       fail "no new swarm was created, because the control endpoint points to a running swarm, at $address. Do one of these, then run 'pulumi up' again:
   - To keep that swarm, set swarm.generation back to its previous value.
   - If you no longer need that swarm, copy the data off its managers' disks, and delete their droplets."
-    ! is_damaged ||
-      fail "no new swarm was created, because $name still runs a swarm at $address, and this host's copy of the swarm's state is damaged. Do one of these, then run 'pulumi up' again:
-  - If that swarm has a leader, set swarm.generation back to its previous value, and set swarm.reconcile to another value.
-  - Otherwise make $name the first manager. $how."
-    fail "no new swarm was created, because $name still runs a swarm at $address. Do one of these, then run 'pulumi up' again:
-  - To keep that swarm, make $name the first manager. $how.
-  - If you no longer need anything on $name, replace that node."
+    fail "no new swarm was created, because $name still runs a swarm at $address, and this update could not recover the swarm there. Do one of these, then run 'pulumi up' again:
+  - To keep that swarm, check that 'digitalocean-swarm ssh $name docker info' works, and that $name is not locked.
+  - If you no longer need that swarm, run 'docker swarm leave --force' on $name, which keeps its volumes."
   done 3<<<"$OTHERS"
   await_others
 }

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from shared.engine import EngineError, Json
 from shared.progress import fail, retry, say
 from shared.settings import update_swarm
-from shared.swarm import labels_of, look_at_swarm
+from shared.swarm import labels_of, list_nodes, look_at_swarm
 
 
 class Rotation(NamedTuple):
@@ -100,3 +100,26 @@ def make(who: str, rotation: Rotation, number: int) -> Json:
         return retry(who, change)
     except EngineError as error:
         fail(who, f"{rotation.what} could not be rotated: {error}")
+
+
+def is_over() -> bool:
+    return not look_at_swarm()["RootRotationInProgress"]
+
+
+def only_dead_left() -> bool:
+    return all(node["Status"]["State"] == "down" for node in not_renewed())
+
+
+def not_renewed() -> list[Json]:
+    """Returns the nodes whose certificate is not from the new CA, which the swarm shows from the rotation's
+    beginning."""
+    wanted = look_at_swarm()["TLSInfo"]["CertIssuerPublicKey"]
+    return [
+        node
+        for node in list_nodes()
+        if (node["Description"].get("TLSInfo") or {}).get("CertIssuerPublicKey") != wanted
+    ]
+
+
+def waits_for_dead_nodes() -> bool:
+    return any(node["Status"]["State"] == "down" for node in not_renewed())

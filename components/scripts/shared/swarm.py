@@ -10,7 +10,6 @@ from typing import Any, Optional
 from urllib.parse import quote
 
 from shared.engine import EngineError, Json, ask, look_at_engine
-from shared.ports import answers
 from shared.failed_engine import refuse_failed_engine
 from shared.progress import WAIT_SECONDS, fail, retry, wait_until
 
@@ -108,7 +107,7 @@ def why_no_manager(who: str) -> str:
             who,
             f"the swarm certificate of {HERE} expired while that host was off. If the certificates of all"
             " managers have expired, raise swarm.generation by one and deploy, which keeps the services."
-            " Otherwise replace this node",
+            " Otherwise set swarm.reconcile to another value",
         )
     if "no space left on device" in error:
         fail(
@@ -121,29 +120,13 @@ def why_no_manager(who: str) -> str:
     if not here["ControlAvailable"]:
         fail(
             who,
-            f"{HERE} is not a manager of the swarm (state: {state}{error and ', ' + error}); set"
-            " swarm.reconcile to another value, or replace the node",
-        )
-    others = [one["Addr"] for one in here.get("RemoteManagers") or [] if one["NodeID"] != here["NodeID"]]
-    reached = [address for address in others if answers_at(address)]
-    # The other managers have a quorum without this one.
-    if 2 * len(reached) > len(others) + 1:
-        return (
-            f"{HERE} finds no leader. It reaches the managers at {' '.join(reached)}, but those managers"
-            f" cannot connect to it. Open its port {reached[0].rpartition(':')[2]}/tcp to the managers (see"
-            " 'ufw status' and 'nft list ruleset' on that host), or replace the node. Then run 'pulumi up'"
-            " again"
+            f"{HERE} is not a manager of the swarm (state: {state}{error and ', ' + error}). Run"
+            " 'digitalocean-swarm status', which shows how to repair the node",
         )
     return (
-        "the swarm has no leader: more than half of its managers must be up, and reach each other. Bring"
-        " the missing managers back, then run 'pulumi up' again. If they are permanently lost, raise"
-        " swarm.generation by one"
+        f"{HERE} sees no leader. Run 'digitalocean-swarm status', which shows whether the other managers"
+        " have a leader, and what to do"
     )
-
-
-def answers_at(address: str) -> bool:
-    host, _, port = address.rpartition(":")
-    return answers(host.strip("[]"), int(port))
 
 
 @contextmanager
@@ -172,6 +155,10 @@ def node_path(node_id: str) -> str:
 
 def list_nodes() -> list[Json]:
     return ask("GET", "/nodes")
+
+
+def all_reported() -> bool:
+    return all(node["Status"]["State"] != "unknown" for node in list_nodes())
 
 
 def look_at_node(node_id: str) -> Optional[Json]:

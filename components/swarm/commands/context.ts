@@ -1,7 +1,10 @@
+import * as assert from "node:assert/strict";
+
 import { local, remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 import { map } from "../../common/reader";
+import { known } from "../../common/run";
 import { type LastSwarm, lastSwarm } from "../../last-state/swarm";
 import type { SwarmNode } from "../../nodes/node";
 import { type Redial, redial } from "../../ssh/redial";
@@ -18,6 +21,12 @@ export type Copies = pulumi.Output<pulumi.Resource[]>;
 
 /** Calls `copy` to upload the scripts to a node's host, if needed. The upload is repeated whenever `triggers` changes. */
 export type CopyOf = (node: SwarmNode, copy: (triggers: pulumi.Input<string>[]) => pulumi.Resource) => Copies;
+
+/** A manager that is chosen during the update. The Command's dependencies are the same for each choice, as `--plan` requires. */
+export interface ChosenManager {
+  /** The manager's position in `SwarmContext.managers`. */
+  readonly position: pulumi.Output<number>;
+}
 
 /** A script to run on a host. */
 export interface Run {
@@ -37,9 +46,9 @@ export interface Run {
    */
   readonly alsoOnCreate?: pulumi.Output<boolean>;
   /** The prefix of the script's log messages, such as the name of a node or a pool. */
-  readonly about: string;
-  /** The host that the script runs on: a node's host, or the manager that the control endpoint points to. */
-  readonly on: SwarmNode | "control";
+  readonly about: pulumi.Input<string>;
+  /** The host that the script runs on. `control` is the manager that the control endpoint points to. */
+  readonly on: SwarmNode | ChosenManager | "control";
   /** The script's parameters, as serialized by `input`. */
   readonly stdin: pulumi.Input<string>;
   /** The script's time limit in seconds, after which it is terminated. */
@@ -135,10 +144,11 @@ export class SwarmContext {
    */
   public run(run: Run, opts: pulumi.CustomResourceOptions = {}): remote.Command {
     const { at = "create", on } = run;
-    const copied = on === "control" ? this.copiesOfManagers : this.copies.get(on);
+    const copied =
+      on === "control" ? this.copiesOfManagers : this.copies.get("position" in on ? this.firstManager : on);
     const buildCommandLine = at === "delete" ? commandAtDeletion : command;
-    const commandLine = map(this.args.ssh.user, user =>
-      buildCommandLine(run.script, run.about, run.seconds, user),
+    const commandLine = map({ user: this.args.ssh.user, about: run.about }, ({ user, about }) =>
+      buildCommandLine(run.script, about, run.seconds, user),
     );
 
     const resource = new remote.Command(
@@ -225,6 +235,24 @@ export class SwarmContext {
     return generation === 0 ? name : `${name}-g${generation}`;
   }
 
+  /** Returns the connection to a node, for a login of the program itself. */
+  public connectionTo(node: SwarmNode): pulumi.Output<Connection> {
+    return this.connections.toNode(node);
+  }
+
+  /** Returns the connection to the chosen manager, once that manager has the scripts. */
+  private toChosen(
+    { position }: ChosenManager,
+    seconds: number | pulumi.Output<number>,
+  ): pulumi.Output<Connection> {
+    const connections = pulumi.all(this.managers.map(node => this.connections.toNode(node, seconds)));
+    return pulumi.all([position, connections]).apply(async ([index, all]) => {
+      const uploads = this.copies.get(this.managers[index] ?? this.firstManager);
+      await known(uploads?.apply(resources => pulumi.all(resources.map(({ urn }) => urn))));
+      return all[index] ?? assert.fail();
+    });
+  }
+
   /**
    * Returns the connection for a Command. Commands that run only on updates ignore `timeouts.ssh` and use its default.
    * Otherwise changing that timeout would change their input and make them run.
@@ -236,7 +264,8 @@ export class SwarmContext {
     const seconds = this.redial && at !== "delete" ? this.redial.round(totalSeconds) : totalSeconds;
 
     // "control" means the control endpoint, an address that points to the first manager.
-    if (on !== "control") return this.connections.toNode(on, seconds);
+    if (on !== "control")
+      return "position" in on ? this.toChosen(on, seconds) : this.connections.toNode(on, seconds);
     if (seconds === this.settings.timeouts.ssh) return this.toControl;
     return this.connections.to(this.controlAddress, this.firstManager.hostKey, seconds);
   }

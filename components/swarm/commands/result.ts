@@ -18,7 +18,6 @@ const RESULTS = {
   "unlock key": /SWMKEY-[\w+/-]+$/gm,
   "report of the swarm": /\{"clusterId".*\}$/gm,
   "join tokens": /\{"worker".*\}$/gm,
-  "list of nodes": /\[\{"id".*\}\]$/gm,
   "list of services": /\[\{"name".*\}\]$/gm,
 } as const;
 type ResultKind = keyof typeof RESULTS;

@@ -10,6 +10,18 @@ export interface ServerFiles {
   readonly KEY: string;
 }
 
+/** What the managers have reported about a host. shared/repair.sh explains these values, and does nothing without them. */
+export interface RepairFacts {
+  readonly LISTED: string;
+  readonly IS_SPARE: "true" | "";
+  readonly PORT_FROM_MANAGER: string;
+  readonly WORKING_MANAGERS: string;
+  readonly EARLIEST_TIME: number;
+  readonly LATEST_TIME: number;
+  /** Secret. */
+  readonly UNLOCK_KEY: string;
+}
+
 /** A description of a node's disks, as input for `record-data.py`. */
 export interface DiskReport {
   readonly id: string;
@@ -73,6 +85,7 @@ export interface Inputs {
     readonly WORKER_TOKEN_ROTATION: number;
     readonly MANAGER_TOKEN_ROTATION: number;
     readonly ROTATE_SECONDS: number;
+    readonly AWAITS_CA: boolean;
   };
   readonly "unlock-key": { readonly CLUSTER: string; readonly ROTATION: number };
   readonly join: {
@@ -89,12 +102,12 @@ export interface Inputs {
     readonly JOIN_SECONDS: number;
     readonly GENERATION: number;
     readonly RECONCILE: string;
-    readonly KNOWN: string;
+    readonly IS_FIRST: "true" | "";
     readonly IMAGE_DAYS?: number;
     readonly STORE_PORT?: number;
     readonly TUNNEL_ADDRESS?: string;
     readonly PATHS?: string;
-  } & Partial<ServerFiles>;
+  } & Partial<ServerFiles & RepairFacts>;
   readonly "image-cleanup": { readonly IMAGE_DAYS: number };
   readonly "log-retention": { readonly LOG_DAYS: number };
   readonly "image-store": { readonly ROLE: string; readonly ADDRESS: string; readonly STORE_PORT: number };
@@ -102,7 +115,6 @@ export interface Inputs {
   readonly "record-tunnel": { readonly CLUSTER: string; readonly IS_ON: boolean };
   readonly "sync-images": Readonly<Record<string, never>>;
   readonly "clean-images": { readonly DAYS: number };
-  readonly members: { readonly CLUSTER: string; readonly ASKED: string; readonly JOIN_SECONDS: number };
   readonly "reconcile-pool": {
     readonly CLUSTER: string;
     readonly ROLE: Role;
@@ -257,7 +269,6 @@ const INTERPRETERS: Readonly<Record<ScriptName, "bash" | "python3">> = {
   "sync-images": "python3",
   "clean-images": "python3",
   "take-snapshots": "python3",
-  members: "python3",
   "reconcile-pool": "python3",
   "permit-deletion": "python3",
   "record-data": "python3",

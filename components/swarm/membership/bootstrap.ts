@@ -1,11 +1,15 @@
+import * as assert from "node:assert/strict";
+
 import * as pulumi from "@pulumi/pulumi";
 
-import type { Role } from "../../nodes/node";
-import type { SwarmContext } from "../commands/context";
+import type { HostFacts, Role } from "../../nodes/node";
+import type { Run, SwarmContext } from "../commands/context";
 import { relayWarnings, resultOf } from "../commands/result";
 import { BOUNDS, input, type Inputs } from "../commands/script";
+import type { SwarmSettings } from "../resolve";
 import { digest, NO_SOFTWARE, poolDaemonHashes, type SoftwareChange } from "../updates/software";
 import { engineAddresses } from "./addresses";
+import { recoveryPosition } from "./recovery-host";
 
 /**
  * The output of `report-swarm.py`, recorded when the swarm is initialised. It does not change during the swarm's lifetime.
@@ -47,80 +51,20 @@ const RESTORE_SECONDS = 900;
  * @param change - The hosts' desired software settings, if the program has any.
  */
 export function initSwarm(context: SwarmContext, change?: SoftwareChange): Initialised {
-  const { firstManager, settings } = context;
-  const { timeouts } = settings;
-  // Increasing `generation` recovers a broken swarm by initialising a new one. The script must first check that the old
-  // swarm has stopped, because two swarms would conflict, so it gets the other managers' addresses. If all managers are
-  // being replaced, only the control endpoint still leads to the old swarm.
-  const isRecovery = settings.generation > 0;
-  const others = isRecovery ? context.managers.filter(node => node !== firstManager) : [];
-
-  const peersToCheck = pulumi.all([
-    ...others.map(({ name, host }) =>
-      host.apply(facts => `${name} ${engineAddresses(facts, settings).advertise}`),
-    ),
-    ...(isRecovery && settings.listen === "any"
-      ? [pulumi.interpolate`- ${context.controlAddress}:${settings.ports.listen}`]
-      : []),
-  ]);
-
-  const stdin = pulumi
-    .all([
-      firstManager.host,
-      peersToCheck,
-      settings.addressPools,
-      context.args.backup?.restore,
-      change?.wanted ?? NO_SOFTWARE,
-      pulumi.output(change?.pools ?? {}),
-    ])
-    .apply(([facts, OTHERS, pools, backup, software, softwareByPool]) => {
-      const engine = engineAddresses(facts, settings);
-      const report = input({
-        HOST: facts.hostname,
-        ADVERTISE: engine.advertise,
-        WORKER_ROTATION: settings.workerTokenRotation,
-        MANAGER_ROTATION: settings.managerTokenRotation,
-        CA_ROTATION: settings.caRotation,
-        UNLOCK_ROTATION: settings.unlockKeyRotation,
-        DAEMON: digest(software.DAEMON),
-        ...poolDaemonHashes(softwareByPool),
-        MAINTENANCE: software.MAINTENANCE,
-      } satisfies Inputs["report-swarm"]);
-
-      return input({
-        ADVERTISE: engine.advertise,
-        LISTEN: engine.listen,
-        DATA_PATH: engine.dataPath,
-        DATA_PATH_PORT: settings.ports.dataPath,
-        POOLS: pools.join(" "),
-        POOL_SIZE: settings.addressPoolSize,
-        INGRESS_SIZE: settings.ingressSize,
-        BOOT_SECONDS: timeouts.boot,
-        GENERATION: settings.generation,
-        OTHERS: OTHERS.join("\n"),
-        RESTORE: backup
-          ? input({
-              ADVERTISE: engine.advertise,
-              LISTEN: engine.listen,
-              DATA_PATH: engine.dataPath,
-              ...backup,
-            } satisfies Inputs["restore-backup"])
-          : "",
-        REPORT: report,
-      } satisfies Inputs["bootstrap"]);
-    });
+  const { settings, args } = context;
+  const { on, about, host, others } = settings.generation > 0 ? recoverySite(context) : firstSite(context);
 
   const command = context.run(
     {
       name: context.inGeneration("bootstrap"),
       script: "bootstrap",
-      about: firstManager.name,
-      on: firstManager,
-      stdin,
+      about,
+      on,
+      stdin: bootstrapInput(context, host, others, reportInput(settings, host, change)),
       // The time limit allows for up to four waits in the script: for the engine to load its swarm state, for a leader,
       // for a leader again if this host became the only manager, and for the report.
       seconds:
-        timeouts.boot + 4 * BOUNDS.WAIT_SECONDS + 60 + (context.args.backup?.restore ? RESTORE_SECONDS : 0),
+        settings.timeouts.boot + 4 * BOUNDS.WAIT_SECONDS + 60 + (args.backup?.restore ? RESTORE_SECONDS : 0),
     },
     { ignoreChanges: ["*"], additionalSecretOutputs: ["stdout"] },
   );
@@ -130,11 +74,96 @@ export function initSwarm(context: SwarmContext, change?: SoftwareChange): Initi
     command,
     context.last.then(last => (last.generations.includes(settings.generation) ? undefined : [])),
   );
+  return parseReport(resultOf(command, "report of the swarm"));
+}
 
-  const report = resultOf(command, "report of the swarm").apply(
-    text => JSON.parse(text) as Bootstrap & { readonly tokens?: JoinTokens },
-  );
+/** Where bootstrap.sh runs. */
+interface Site extends Pick<Run, "on" | "about"> {
+  readonly host: pulumi.Output<HostFacts>;
+  /** The addresses at which an earlier swarm may still run, as bootstrap.sh expects them. */
+  readonly others: pulumi.Input<string>;
+}
 
+function firstSite({ firstManager }: SwarmContext): Site {
+  return { on: firstManager, about: firstManager.name, host: firstManager.host, others: "" };
+}
+
+/**
+ * Returns the manager that recovers the swarm. Two swarms would conflict, so the script checks that the other managers
+ * have stopped. If all managers are being replaced, only the control endpoint still leads to the old swarm.
+ */
+function recoverySite(context: SwarmContext): Site {
+  const { managers, settings, controlAddress } = context;
+  const position = recoveryPosition(context);
+  const hosts = pulumi.all(managers.map(({ name, host }) => host.apply(facts => ({ name, facts }))));
+  const chosen = pulumi.all([position, hosts]).apply(([index, all]) => all[index] ?? assert.fail());
+
+  const others = pulumi
+    .all([chosen, hosts, controlAddress])
+    .apply(([{ name }, all, control]) =>
+      [
+        ...all
+          .filter(other => other.name !== name)
+          .map(other => `${other.name} ${engineAddresses(other.facts, settings).advertise}`),
+        ...(settings.listen === "any" ? [`- ${control}:${settings.ports.listen}`] : []),
+      ].join("\n"),
+    );
+  return { on: { position }, about: chosen.name, host: chosen.facts, others };
+}
+
+/** Returns the input of bootstrap.sh. Secret, if the swarm is restored from a backup. */
+function bootstrapInput(
+  { settings, args }: SwarmContext,
+  host: Site["host"],
+  others: Site["others"],
+  report: pulumi.Output<string>,
+): pulumi.Output<string> {
+  return pulumi
+    .all([host, others, settings.addressPools, args.backup?.restore, report])
+    .apply(([facts, OTHERS, pools, backup, REPORT]) => {
+      const { advertise, listen, dataPath } = engineAddresses(facts, settings);
+      const addresses = { ADVERTISE: advertise, LISTEN: listen, DATA_PATH: dataPath };
+      return input({
+        ...addresses,
+        DATA_PATH_PORT: settings.ports.dataPath,
+        POOLS: pools.join(" "),
+        POOL_SIZE: settings.addressPoolSize,
+        INGRESS_SIZE: settings.ingressSize,
+        BOOT_SECONDS: settings.timeouts.boot,
+        GENERATION: settings.generation,
+        OTHERS,
+        RESTORE: backup ? input({ ...addresses, ...backup } satisfies Inputs["restore-backup"]) : "",
+        REPORT,
+      } satisfies Inputs["bootstrap"]);
+    });
+}
+
+/** Returns the input of report-swarm.py, which records in the swarm the rotations and the software that it begins with. */
+function reportInput(
+  settings: SwarmSettings,
+  host: Site["host"],
+  change?: SoftwareChange,
+): pulumi.Output<string> {
+  return pulumi
+    .all([host, change?.wanted ?? NO_SOFTWARE, pulumi.output(change?.pools ?? {})])
+    .apply(([facts, software, softwareByPool]) =>
+      input({
+        HOST: facts.hostname,
+        ADVERTISE: engineAddresses(facts, settings).advertise,
+        WORKER_ROTATION: settings.workerTokenRotation,
+        MANAGER_ROTATION: settings.managerTokenRotation,
+        CA_ROTATION: settings.caRotation,
+        UNLOCK_ROTATION: settings.unlockKeyRotation,
+        DAEMON: digest(software.DAEMON),
+        ...poolDaemonHashes(softwareByPool),
+        MAINTENANCE: software.MAINTENANCE,
+      } satisfies Inputs["report-swarm"]),
+    );
+}
+
+/** Separates the secret tokens from the rest of the report. */
+function parseReport(text: pulumi.Output<string>): Initialised {
+  const report = text.apply(json => JSON.parse(json) as Bootstrap & { readonly tokens?: JoinTokens });
   return {
     bootstrapped: pulumi.unsecret(
       report.apply(({ tokens, ...others }) => ({ ...others, hasTokens: tokens !== undefined })),

@@ -2,76 +2,108 @@
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
-import { known } from "../../common/run";
-import type { Role } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
-import { idOf, resultOf } from "../commands/result";
+import { idOf, relayWarnings, resultIn, resultOf, stdoutOf } from "../commands/result";
 import { BOUNDS, input, type Inputs } from "../commands/script";
+import { rejoinTriggerOf } from "../released-states";
+import { digest } from "../updates/software";
 import type { Initialised, JoinTokens } from "./bootstrap";
+import type { Member } from "./join";
+import { isFirstUpdate } from "./survey";
 
 /** How long to wait for all nodes to renew their certificates after the root CA is rotated. */
 const ROTATE_SECONDS = 600;
 
 /**
- * Returns the current join tokens: the swarm's original tokens, or those of the last rotation. Secret. Rotating the root CA
- * also replaces the tokens. Lowering a rotation number is refused.
- *
- * A rotation needs the control endpoint, which may be assigned later. A new cluster needs no rotation, so its tokens
- * resolve without waiting for the endpoint: the `apply` below waits only for the Output that it returns.
+ * Returns the newest join tokens that Pulumi's state has. Somebody may have replaced those tokens since, so a join uses
+ * them only in a new swarm, or if no manager has responded. Secret.
  */
-export function joinTokens(
+export function storedTokens(context: SwarmContext, { firstTokens }: Initialised): pulumi.Output<JoinTokens> {
+  return firstTokens.apply(async first => {
+    const { generations, rotation } = await context.last;
+    const isSameSwarm = generations.includes(context.settings.generation);
+    return rotation?.stdout && isSameSwarm ? parseTokens(context, rotation.stdout) : first;
+  });
+}
+
+const parseTokens = ({ namePrefix }: SwarmContext, stdout: string): JoinTokens =>
+  JSON.parse(resultIn(stdout, "join tokens", `${namePrefix}-rotation`)) as JoinTokens;
+
+/** The join tokens for the swarm's outputs, and the Command that has read them. */
+export interface CurrentTokens {
+  /** Secret. */
+  readonly tokens: pulumi.Output<JoinTokens>;
+  readonly rotation: remote.Command;
+}
+
+/**
+ * Creates the Command that makes the requested rotations, and then reads the join tokens. Rotating the root CA also
+ * replaces the tokens. Lowering a rotation number is refused.
+ *
+ * The Command runs again whenever a node has joined or was reconciled, because the tokens may have changed without
+ * Pulumi. It runs after the repairs, because a rotation of the root CA waits for every node. In a new cluster it runs
+ * no script, and the first tokens count.
+ *
+ * @param after - The Command that has removed the entries of lost nodes.
+ */
+export function rotateAndReadTokens(
   context: SwarmContext,
   { bootstrapped, firstTokens }: Initialised,
-): Readonly<Record<Role, pulumi.Output<string>>> {
-  const { caRotation, workerTokenRotation, managerTokenRotation } = context.settings;
-  const needsNoRotation = pulumi.all([bootstrapped, context.last.then(last => last.hasRotated)]).apply(
-    ([report, hasRotated]) =>
-      report.hasTokens &&
-      report.caRotation === caRotation &&
-      report.workerRotation === workerTokenRotation &&
-      report.managerRotation === managerTokenRotation &&
-      // Once any token or the CA has been rotated, always run the `rotate` script. The original tokens are no longer valid,
-      // so the script must report an error if the user resets an option such as `caRotation` to its original value.
-      !hasRotated,
-  );
-  const stdin = bootstrapped.clusterId.apply(CLUSTER =>
+  members: readonly Member[],
+  after: pulumi.Resource,
+): CurrentTokens {
+  const { settings } = context;
+  const { caRotation, workerTokenRotation, managerTokenRotation } = settings;
+  const mustRun = pulumi
+    .all([bootstrapped, isFirstUpdate(context)])
+    .apply(
+      ([report, isFirst]) =>
+        !isFirst ||
+        !report.hasTokens ||
+        report.caRotation !== caRotation ||
+        report.workerRotation !== workerTokenRotation ||
+        report.managerRotation !== managerTokenRotation,
+    );
+  const stdin = bootstrapped.apply(async report =>
     input({
-      CLUSTER,
+      CLUSTER: report.clusterId,
       CA_ROTATION: caRotation,
       WORKER_TOKEN_ROTATION: workerTokenRotation,
       MANAGER_TOKEN_ROTATION: managerTokenRotation,
       ROTATE_SECONDS,
+      AWAITS_CA: caRotation > Math.max(report.caRotation, (await context.last).rotation?.caRotation ?? 0),
     } satisfies Inputs["rotate"]),
   );
-  const rotation = context.apply({
-    name: "rotation",
-    script: "rotate",
-    alsoOnCreate: needsNoRotation.apply(isUnchanged => !isUnchanged),
-    about: "control endpoint",
-    on: "control",
-    stdin,
-    // The time limit includes waiting for the swarm's membership lock.
-    seconds: 2 * BOUNDS.LOCK_SECONDS + ROTATE_SECONDS + 4 * BOUNDS.WAIT_SECONDS,
-    secret: true,
-  });
+  const nodeIds = pulumi.all(members.map(({ id }) => id));
 
-  const keepsFirstTokens = async (): Promise<boolean> => {
-    if ((await context.last).hasRotated) return false;
-    // A preview does not know the report of a new swarm, which needs no rotation.
-    if ((await known(needsNoRotation)) ?? true) return true;
-    // A rotation that Pulumi has skipped still has its former input.
-    const appliedStdin = await known(rotation.stdin);
-    return appliedStdin !== undefined && appliedStdin !== (await known(stdin));
-  };
+  const rotation = context.apply(
+    {
+      name: "rotation",
+      script: "rotate",
+      alsoOnCreate: mustRun,
+      about: "swarm",
+      on: context.firstManager,
+      stdin,
+      triggers: [
+        `${caRotation} ${workerTokenRotation} ${managerTokenRotation}`,
+        rejoinTriggerOf(settings),
+        nodeIds.apply(ids => digest(ids.toSorted().join(" "))),
+      ],
+      // The time limit includes waiting for the swarm's membership lock.
+      seconds: 2 * BOUNDS.LOCK_SECONDS + ROTATE_SECONDS + 4 * BOUNDS.WAIT_SECONDS,
+      secret: true,
+    },
+    { dependsOn: after },
+  );
+  relayWarnings(
+    rotation,
+    context.last.then(last => last.triggersOf("rotation")),
+  );
+
   const tokens = pulumi
-    .output(keepsFirstTokens())
-    .apply(keeps =>
-      keeps ? firstTokens : resultOf(rotation, "join tokens").apply(text => JSON.parse(text) as JoinTokens),
-    );
-  return {
-    worker: pulumi.secret(tokens.apply(({ worker }) => worker)),
-    manager: pulumi.secret(tokens.apply(({ manager }) => manager)),
-  };
+    .all([firstTokens, stdoutOf(rotation)])
+    .apply(([first, stdout]) => (stdout ? parseTokens(context, stdout) : first));
+  return { tokens: pulumi.secret(tokens), rotation };
 }
 
 /**

@@ -2,16 +2,18 @@ import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 import { known } from "../../common/run";
-import type { HostFacts, Role, SwarmNode } from "../../nodes/node";
+import type { HostFacts, SwarmNode } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
 import { relayWarnings, resultOf } from "../commands/result";
 import { input, type Inputs, type ServerFiles } from "../commands/script";
 import type { DockerApi } from "../docker-api/docker-api";
 import { rejoinTriggers } from "../released-states";
 import { engineAddresses, tunnelAddress } from "./addresses";
-import type { Bootstrap } from "./bootstrap";
+import type { Survey } from "./ask-managers";
+import type { Bootstrap, JoinTokens } from "./bootstrap";
 import { assignToFirstManager } from "./control-endpoint";
-import { knownMembers, type MembershipOf } from "./known-members";
+import { repairFacts, workingManagers } from "./repair-facts";
+import { mayRepair, surveyBeforeJoins } from "./survey";
 
 /** A node, and the Command that joined it to the swarm. */
 export interface Member {
@@ -31,91 +33,81 @@ export interface Joined {
   readonly controlAddress: pulumi.Output<string>;
 }
 
-/** Everything that a node needs to join the swarm. */
+/** Everything that a node needs to join the swarm, unless the managers report newer facts. */
 interface Admission {
   readonly clusterId: string;
-  /** The join token. Secret. */
-  readonly token: string;
+  /** Secret. */
+  readonly tokens: JoinTokens;
   /** Managers that a node can join through, as `ip:port`, in order of preference. */
   readonly peers: readonly string[];
 }
 
-/** The inputs of a join that differ between nodes. */
+/** The inputs of a join. */
 interface JoinDetails {
   readonly admission: pulumi.Output<Admission>;
-  /** Looks up whether the managers already list a host as a swarm node, and with which ID and role. */
-  readonly membershipOf: MembershipOf;
+  readonly survey: pulumi.Output<Survey | undefined>;
   /** Triggers: changing these values makes the host join again. */
   readonly triggers: pulumi.Output<string[]>;
   /** Certificates and key for a manager's Docker API. The engine starts serving the API before the host joins. Secret. */
   readonly server?: pulumi.Output<ServerFiles>;
 }
 
-/** Joins all hosts to the swarm, and points the control endpoint to the first manager. */
+/** The time for a repair to restart the engine twice, and to save the containers' files. */
+const REPAIR_SECONDS = 1800;
+
+/**
+ * Joins all hosts to the swarm, and points the control endpoint to the first manager.
+ * @param tokens - The join tokens in Pulumi's state. Secret.
+ */
 export function joinNodes(
   context: SwarmContext,
   bootstrapped: pulumi.Output<Bootstrap>,
-  tokens: Readonly<Record<Role, pulumi.Output<string>>>,
+  tokens: pulumi.Output<JoinTokens>,
   api: DockerApi,
 ): Joined {
-  const { firstManager, settings, args } = context;
-  const { clusterId } = bootstrapped;
-  const triggers = rejoinTriggers(settings, bootstrapped);
+  const shared = {
+    admission: admission(context, bootstrapped, tokens),
+    triggers: rejoinTriggers(context.settings, bootstrapped),
+  };
+  const surveyFor = surveyBeforeJoins(context, bootstrapped);
+  const joinOf = (node: SwarmNode) =>
+    join(context, node, { ...shared, survey: surveyFor(node), server: api.filesOf(node) });
 
-  // Before other hosts join, the managers may be queried for an existing swarm node of that host. Skip the query for the
-  // first manager. Either it initialised the swarm and is a member already, or it is a replacement host.
-  const first = join(context, firstManager, {
-    admission: admission(context, bootstrapped, tokens.manager),
-    membershipOf: () => ({ KNOWN: "manager" }),
-    triggers,
-    server: api.filesOf(firstManager),
-  });
-
-  const firstHost = hostOnceJoined(first, bootstrapped);
+  const first = joinOf(context.firstManager);
+  const firstHost = hostOnceJoined(first, bootstrapped, context.settings.generation);
   const controlAddress = assignToFirstManager(context, firstHost);
-  const membershipOf = knownMembers(context, clusterId, first.joined);
-
-  // All other hosts join with the workers' token. Managers are promoted afterwards, because hosts that join
-  // as managers at the same time make each other fail.
-  const workerAdmission = admission(context, bootstrapped, tokens.worker);
-
-  const members = args.nodes.map(node =>
-    node === firstManager
-      ? first
-      : join(context, node, {
-          admission: workerAdmission,
-          membershipOf,
-          triggers,
-          server: api.filesOf(node),
-        }),
-  );
+  const members = context.args.nodes.map(node => (node === first.node ? first : joinOf(node)));
 
   return { members, first, firstHost, controlAddress };
 }
 
 /**
- * Joins a host to the swarm, once. The host joins again only if `generation` or `reconcile` changes. A new join token or a
- * new version of the script does not affect a host that has already joined.
- *
- * Only a new `generation` or `reconcile` can force a host out of a swarm, and only if the managers do not list the
- * host, or if its certificate has expired.
+ * Joins a host to the swarm, once. A new join token or a new version of the script does not affect a host that has
+ * already joined. A new `generation` or `reconcile` runs the script again, which repairs the host if it is not a working
+ * member.
  */
 function join(context: SwarmContext, node: SwarmNode, details: JoinDetails): Member {
   const { settings } = context;
   const { timeouts } = settings;
   const { imageCleanup } = context.args;
-  const { admission, membershipOf, triggers, server } = details;
+  const { admission, triggers, server } = details;
+  const isFirst = node === context.firstManager;
 
   const stdin = pulumi
-    .all([admission, node.host, membershipOf(node), server])
-    .apply(([{ clusterId, token, peers }, facts, membership, files]) => {
+    .all([admission, node.host, details.survey, server])
+    .apply(([{ clusterId, tokens, peers }, facts, survey, files]) => {
       const engine = engineAddresses(facts, settings);
-      const otherManagers = peers.filter(address => address !== engine.advertise);
+      const managers = new Set([...(survey ? workingManagers(survey) : []), ...peers]);
+      managers.delete(engine.advertise);
+      const host = { name: node.name, hostname: facts.hostname, address: engine.advertise };
       return input({
         CLUSTER: clusterId,
         ROLE: node.role,
-        MANAGERS: otherManagers.join(" "),
-        TOKEN: token,
+        IS_FIRST: isFirst ? "true" : "",
+        MANAGERS: [...managers].join(" "),
+        // The further managers join as workers, and are promoted afterwards, because hosts that join as managers at the
+        // same time make each other fail.
+        TOKEN: (survey?.tokens ?? tokens)[isFirst ? "manager" : "worker"],
         ADVERTISE: engine.advertise,
         LISTEN: engine.listen,
         DATA_PATH: engine.dataPath,
@@ -124,7 +116,8 @@ function join(context: SwarmContext, node: SwarmNode, details: JoinDetails): Mem
         JOIN_SECONDS: timeouts.join,
         GENERATION: settings.generation,
         RECONCILE: settings.reconcile,
-        ...membership,
+        ...(survey?.paths.length ? { PATHS: survey.paths.join("\n") } : {}),
+        ...(survey && mayRepair(settings) ? repairFacts(survey, host) : {}),
         ...(imageCleanup ? { IMAGE_DAYS: imageCleanup.days } : {}),
         ...(settings.ports.store ? { STORE_PORT: settings.ports.store } : {}),
         ...(settings.ports.tunnel ? { TUNNEL_ADDRESS: tunnelAddress(facts, settings) } : {}),
@@ -141,7 +134,8 @@ function join(context: SwarmContext, node: SwarmNode, details: JoinDetails): Mem
       stdin,
       // The extra five minutes let the engine load its swarm state, restart with the TLS API, and finish the last join
       // attempt.
-      seconds: timeouts.boot + timeouts.join + 5 * 60,
+      seconds:
+        timeouts.boot + timeouts.join + 5 * 60 + (mayRepair(settings) ? timeouts.boot + REPAIR_SECONDS : 0),
       triggers: pulumi.all([node.identity, triggers]).apply(values => values.flat()),
     },
     // A new token, address or script version does not make a host join again. If the host joins again for another reason, it
@@ -158,7 +152,7 @@ function join(context: SwarmContext, node: SwarmNode, details: JoinDetails): Mem
 }
 
 /**
- * Returns the cluster ID, the join token and the manager addresses (`peers`) that a node needs to join. `peers` lists
+ * Returns the cluster ID, the join tokens and the manager addresses (`peers`) that a node needs to join. `peers` lists
  * the manager that initialised the swarm, then all managers in the program, so that nodes can join while one manager is
  * down. The control endpoint comes last: if all managers are being replaced and no new one has joined yet, it points to
  * an old manager that is still in the swarm.
@@ -169,7 +163,7 @@ function join(context: SwarmContext, node: SwarmNode, details: JoinDetails): Mem
 function admission(
   context: SwarmContext,
   bootstrapped: pulumi.Output<Bootstrap>,
-  token: pulumi.Output<string>,
+  tokens: pulumi.Output<JoinTokens>,
 ): pulumi.Output<Admission> {
   const { controlAddress, managers, settings } = context;
   const managerAddresses = pulumi.all(
@@ -181,10 +175,10 @@ function admission(
   const control =
     settings.listen === "any" ? [pulumi.interpolate`${controlAddress}:${settings.ports.listen}`] : [];
   return pulumi
-    .all([bootstrapped, token, managerAddresses, pulumi.all(control)])
+    .all([bootstrapped, tokens, managerAddresses, pulumi.all(control)])
     .apply(([{ clusterId, address }, secret, ...otherPeers]) => ({
       clusterId,
-      token: secret,
+      tokens: secret,
       peers: [...new Set([address, ...otherPeers.flat()])],
     }));
 }
@@ -198,10 +192,11 @@ function admission(
 function hostOnceJoined(
   { node, id }: Member,
   bootstrapped: pulumi.Output<Bootstrap>,
+  generation: number,
 ): pulumi.Output<HostFacts> {
-  // A preview does not know the report if this host is about to initialise the swarm.
+  // A preview does not know the report of a swarm that is about to be initialised. Any manager may run a recovery.
   const mustJoin = Promise.all([known(bootstrapped), known(node.host)]).then(
-    ([report, host]) => report !== undefined && report.hostname !== host?.hostname,
+    ([report, host]) => generation > 0 || (report !== undefined && report.hostname !== host?.hostname),
   );
   const joined = pulumi.output(mustJoin).apply(waits => pulumi.output(waits ? id : ""));
   return pulumi.all([node.host, bootstrapped, joined]).apply(([host]) => host);

@@ -6,6 +6,7 @@ import { lastSwarm } from "../../last-state/swarm";
 import type { SwarmNode } from "../../nodes/node";
 import type { CopyOf } from "../commands/context";
 import { COPY as REMOTE_ARCHIVE_PATH, VERSION_FOLDER } from "../commands/script-archive";
+import { rejoinTriggerOf } from "../released-states";
 import type { ResolvedSwarmArgs } from "../resolved";
 import { type PlannedSetting, planSetting } from "./node-settings";
 import { saveSoftwareChange, type SoftwareChange } from "./software";
@@ -38,7 +39,7 @@ export function planUpdates(
   const software = saveSoftwareChange(namePrefix, args, last, parent);
   const tunnel = planSetting(tunnelSetting(args), args, last, parent);
   const timers = timerSettings(namePrefix, args, parent).map(timer => planSetting(timer, args, last, parent));
-  const rejoinTrigger = `${args.settings.generation} ${args.settings.reconcile}`;
+  const rejoinTrigger = rejoinTriggerOf(args.settings);
   // The scripts are stored in the SSH user's home folder, so a different user needs a new copy.
   const userTrigger = args.ssh.user === "root" ? [] : [args.ssh.user];
   const { id, isApplied = false } = software ?? {};

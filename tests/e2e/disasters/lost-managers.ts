@@ -2,7 +2,6 @@ import * as assert from "node:assert/strict";
 
 import { lose } from "../clients/swarm";
 import type { World } from "../runner/world";
-import { managers } from "../scenarios/cluster/configs";
 import {
   apply,
   damage,
@@ -40,11 +39,7 @@ const LAST_SURVIVES: Disaster = {
   name: "two of three managers are deleted, the first one too",
   strike: world => lose(world, "manager-0", "manager-1"),
   unaware: NAMES_GENERATION,
-  async back(world, config) {
-    const refused = await world.upFails(nextGeneration(config));
-    assert.match(refused, /no new swarm was created, because manager-2 still runs a swarm/);
-    return apply(world, nextGeneration({ ...config, managers: managers(3, { skip: [0, 1] }) }));
-  },
+  back: (world, config) => apply(world, nextGeneration(config)),
 };
 
 const LOCKED_SURVIVES: Disaster = {
@@ -118,8 +113,8 @@ async function damageAll(world: World, ...names: string[]): Promise<void> {
 const FIRST_DAMAGED: Disaster = {
   name: "the first manager's Raft log is damaged, and the others have a leader",
   strike: world => damageAll(world, "manager-0"),
-  unaware: { changes: nextGeneration, says: /no new swarm was created, because manager-1 still runs/ },
-  back: (world, config) => apply(world, withSwarm(config, { reconcile: "damaged" })),
+  // A higher generation is needless here, and must not replace the swarm of the other managers.
+  back: (world, config) => apply(world, nextGeneration(config)),
 };
 
 const OTHERS_DAMAGED: Disaster = {

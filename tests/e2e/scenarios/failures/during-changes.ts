@@ -48,13 +48,13 @@ const INJECTED: readonly Fault[] = [
     meanwhile: "a worker joins",
     inject: (world, first) => drop(world, first, DEAF),
     // The worker joins through another manager.
-    ends: /finds no leader\. It reaches the managers at [\d.]+:2377 [\d.]+:2377, but those managers cannot connect/,
+    ends: /sees no leader\. Run 'digitalocean-swarm status'/,
   },
   {
     name: "the leader is cut off from all other nodes",
     meanwhile: "a worker leaves",
     inject: (world, first) => drop(world, first, CUT_OFF),
-    ends: /the swarm has no leader|not have a leader|lost leader/,
+    ends: /sees no leader|not have a leader|lost leader/,
   },
   {
     name: "a fifth of all packets between the nodes is lost",

@@ -1,0 +1,144 @@
+# shellcheck shell=bash
+# For join.sh: repairs a host that is not a working member of the swarm, without knowing the cause. It restarts the engine.
+# If that does not help, it sets the swarm folder aside, so that join.sh joins the host as a new node.
+# Besides the input of join.sh, it needs what the managers have just reported:
+#   LISTED: this host's entries in the node list, as words "ID:ROLE:works" or "ID:ROLE:down", or the word "nothing".
+#   IS_SPARE: set if the other managers keep a leader without this host.
+#   PORT_FROM_MANAGER: what a manager has found at ADVERTISE: open, closed, silent or unchecked.
+#   WORKING_MANAGERS: the other managers that work (ip:port, as words).
+#   EARLIEST_TIME, LATEST_TIME: the times between which a right clock is, in seconds since 1970.
+#   UNLOCK_KEY (secret): empty unless autolock is on.
+. shared/host.sh
+. shared/reach.sh
+. shared/set-aside.sh
+
+# A new manager needs 64 MB for its Raft log.
+NEEDED_KIB=$((100 * 1024))
+
+repair_node() {
+  # A host that has not finished its first boot has nothing to repair.
+  [[ $(preparation) == ok ]] || return 0
+  local -r began=$(date +%s)
+  local may_be_starting=''
+
+  await_engine
+  ! settles_as_member || return 0
+  [[ ($SWARM_STATE && $SWARM_STATE != inactive) || $(ls -A "$(swarm_folder)" 2>/dev/null) ]] || return 0
+
+  require_way_back
+  save_before_restart
+  if [[ $ARE_FILES_SAVED ]] && may_restart_help; then
+    say "is not a working member of the swarm (state: $SWARM_STATE): restarting Docker"
+    may_be_starting=yes
+    restart_engine || SWARM_STATE=
+    ! settles_as_member || return 0
+  fi
+  say "is not a working member of the swarm (state: ${SWARM_STATE:-Docker does not respond}): setting its swarm folder aside"
+  set_state_aside
+}
+
+# Starts Docker unless it runs, and waits while it starts. Sets the SWARM_* variables, which are empty if Docker hangs or
+# has failed.
+await_engine() {
+  if ! engine_responds; then
+    allow_start
+    timeout "$BOOT_SECONDS" systemctl start docker.service 2>/dev/null || true
+    wait_until "$WAIT_SECONDS" "Docker to respond" responds_or_has_failed || true
+  fi
+
+  local -r age=$(seconds_since_start)
+  [[ ! $age ]] || ((age >= WAIT_SECONDS)) || may_be_starting=yes
+}
+
+engine_responds() {
+  SWARM_STATE='' SWARM_MANAGER='' SWARM_NODE=''
+  engine_answers
+}
+
+responds_or_has_failed() { engine_has_failed || engine_responds; }
+
+# Succeeds if the host is a working member, or becomes a member while its engine is still starting.
+settles_as_member() {
+  unlock_if_locked
+  is_member && return
+  [[ $may_be_starting ]] || return 1
+  wait_until "$WAIT_SECONDS" "the engine to find its swarm" has_settled && is_member
+}
+
+has_settled() {
+  engine_responds || return 0
+  [[ $SWARM_STATE != pending ]] && { ! is_listed || is_member; }
+}
+
+# Succeeds if the engine is active, and the managers list it with the same ID and role.
+is_listed() {
+  local role=worker
+  [[ $SWARM_MANAGER != true ]] || role=manager
+  # The first manager cannot be promoted, because the promotions run on the first manager.
+  [[ $SWARM_STATE == active && " $LISTED" == *" $SWARM_NODE:$role:"* && ($role == manager || ! $IS_FIRST) ]]
+}
+
+is_member() {
+  is_listed || return 1
+  [[ " $LISTED " != *" $SWARM_NODE:"@(manager|worker)":works "* ]] || return 0
+  # The managers' report may be older than the engine's start. A worker's engine becomes active only once a manager has
+  # accepted it.
+  if [[ $SWARM_MANAGER == true ]]; then is_among_managers; else [[ $may_be_starting ]]; fi
+}
+
+# Succeeds if this manager sees itself as ready and reachable, in the same Raft group as the managers that work.
+is_among_managers() {
+  local own group
+  own=$(timeout 30 docker node inspect --format '{{.Status.State}} {{.ManagerStatus.Reachability}}' self 2>/dev/null) &&
+    group=$(timeout 30 docker info --format '{{range .Swarm.RemoteManagers}}{{.Addr}} {{end}}' 2>/dev/null) &&
+    [[ $own == 'ready reachable' && " $group" == *" ${WORKING_MANAGERS%% *}"* ]]
+}
+
+# A restart cannot help an engine that has forgotten its swarm, or that the managers do not list in its present role.
+may_restart_help() {
+  if [[ $SWARM_STATE == active ]]; then is_listed; else [[ $SWARM_STATE != inactive && $LISTED != nothing ]]; fi
+}
+
+unlock_if_locked() {
+  [[ $SWARM_STATE == locked ]] || return 0
+  # The command also fails if the key fits, and the unlocked state is damaged. So only the engine's state counts.
+  [[ ! $UNLOCK_KEY ]] || printf '%s\n' "$UNLOCK_KEY" | timeout "$WAIT_SECONDS" docker swarm unlock >/dev/null 2>&1 || true
+  read_swarm_state
+  [[ $SWARM_STATE != locked ]] ||
+    refuse_repair "it is locked, and the swarm's current key does not unlock it. Run 'docker swarm unlock' on that host with its former key. If that key is lost, run 'docker swarm leave --force' there, which keeps the volumes"
+  may_be_starting=yes
+}
+
+# Fails unless the host has shown that it could join again.
+require_way_back() {
+  local manager free_kib free_inodes
+  [[ $IS_SPARE ]] ||
+    refuse_repair "the other managers might lose their leader without this manager. Follow the advice of 'digitalocean-swarm status'"
+
+  for manager in $WORKING_MANAGERS; do
+    reaches "$manager" ||
+      refuse_repair "its connections to the manager at $manager fail, or lose packets. Check the network and the firewall of both hosts ('ufw status', 'nft list ruleset')"
+  done
+  ! is_cut_off ||
+    refuse_repair "the other managers cannot connect to $ADVERTISE. Check this host's network and firewall ('ufw status', 'nft list ruleset')"
+
+  ((began >= EARLIEST_TIME && began <= LATEST_TIME)) ||
+    refuse_repair "its clock differs from the managers' clocks, so a new certificate may not be valid. Check 'timedatectl' on this host and on the managers"
+
+  local -r root=$(dirname "$(swarm_folder)")
+  read -r free_kib free_inodes < <(df --output=avail,ipcent "$root" | tail -n 1)
+  [[ $free_kib -ge $NEEDED_KIB && $free_inodes != 100% ]] ||
+    refuse_repair "the disk of $root is full. Follow the advice of 'digitalocean-swarm status'"
+}
+
+# Succeeds if this manager's port responds better to the host itself than it has responded to another manager.
+is_cut_off() {
+  case $PORT_FROM_MANAGER in
+    silent) is_up "$ADVERTISE" ;;
+    # An engine that is starting, or that keeps failing, opens its port only for moments.
+    closed) [[ ! $may_be_starting && $SWARM_STATE =~ ^(active|pending)$ ]] && answers "$ADVERTISE" ;;
+    *) return 1 ;;
+  esac
+}
+
+refuse_repair() { fail "is not a working member of the swarm, and keeps its state, because $1. Then run 'pulumi up' again"; }
