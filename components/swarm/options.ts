@@ -109,15 +109,16 @@ export interface SwarmOptions {
    */
   readonly unlockKeyRotation?: number;
   /**
-   * Change this string to revert manual changes to the swarm: every node gets its configured role, availability and labels
-   * back, and a host that was removed from the swarm joins again. Up to 64 letters, digits, ".", "_", ":" and "-".
+   * Change this string to repair broken nodes, and to revert manual changes to the swarm. A host that is not a working
+   * member is restarted, or joins again with its volumes. Every node gets its configured role, availability and labels
+   * back. Up to 64 letters, digits, ".", "_", ":" and "-".
    * @default none
    * @change applied
    */
   readonly reconcile?: string;
   /**
    * Increase by one to recover a swarm that has permanently lost half or more of its managers, or whose certificates expired
-   * while the managers were powered off. If the first manager still has the swarm's state, it becomes the only manager, and
+   * while the managers were powered off. If a manager still has the swarm's state, it becomes the only manager, and
    * the cluster ID, services and secrets are preserved. If no manager has an intact state, the services and secrets are lost
    * unless you set `backup.restore`. A stack is deployed again only when its data is there.
    * All other nodes then join again. A swarm that still works is left unchanged. @default 0
