@@ -14,7 +14,6 @@ import { deploy, reconcile, type Report, statusSays, succeeds } from "./user";
 const MANAGERS = ["manager-0", "manager-1", "manager-2"];
 const NO_VPC: Dropped = { arriving: ["iifname eth1"], leaving: ["oifname eth1"] };
 const HALF_LOST: Dropped = { arriving: ["iifname eth1 numgen random mod 100 < 50"] };
-const NETWORK = /network|firewall|packets|2377/;
 
 /** Returns the check that a report has a problem with this node and this cause. */
 const pointsTo =
@@ -25,11 +24,16 @@ const pointsTo =
       `no problem of ${node} matches ${cause}`,
     );
 
+const pointsToNetwork = (node: string) => pointsTo(node, new RegExp(`Check the network of ${node}`));
+
 /** Returns the check that a report makes no wrong guess, and advises no restart of a healthy manager. */
 const blamesOnly =
   (node: string) =>
   ({ problems }: Report): void => {
     assert.doesNotMatch(problemsText(problems), /reserved IP was moved|overloaded|original MTU/);
+    for (const [advice] of problemsText(problems).matchAll(/Check the network of [^:]*/g))
+      assert.ok(advice.includes(node), `${advice}, but the fault is on ${node}`);
+
     const ofOthers = problems.filter(problem => subjectOf(problem) !== node);
     assert.doesNotMatch(problemsText(ofOthers), /reboot|power-cycle|restart docker/i);
   };
@@ -47,7 +51,7 @@ const cutOff =
     const nothingIsReset = await remember(cluster, MANAGERS, "membership", "engine");
     const heal = await drop(world, world.node(name), dropped);
     try {
-      await statusSays(cluster, pointsTo(name, NETWORK), blamesOnly(name));
+      await statusSays(cluster, pointsToNetwork(name), blamesOnly(name));
       if (name === "manager-0") await releaseAdvisesStatus(cluster);
       await reconcile(cluster);
       await nothingIsReset();
@@ -78,8 +82,7 @@ const packetLoss: Case = async cluster => {
   const heal = await drop(world, world.node(leader), HALF_LOST);
   try {
     // Each run of `status` loses other packets.
-    for (let run = 0; run < 3; run++)
-      await statusSays(cluster, pointsTo(leader, NETWORK), blamesOnly(leader));
+    for (let run = 0; run < 3; run++) await statusSays(cluster, pointsToNetwork(leader), blamesOnly(leader));
   } finally {
     await heal();
   }
