@@ -99,7 +99,7 @@ export function isolated(cases: Cases): Cases {
 
 async function showJournals(world: World): Promise<void> {
   const script = `journalctl -u docker -o cat | grep -E 'level=(error|fatal|panic)|^panic' |
-    grep -vE 'pulling image|default vlan|distribution|HTTP error' | tail -n 6 | cut -c -400`;
+    grep -vE 'pulling image|image signature|vlan|distribution|HTTP error|memberlist' | tail -n 6 | cut -c -400`;
   for (const droplet of await world.lab.droplets()) {
     const { stdout } = await world
       .inside(droplet, script)
