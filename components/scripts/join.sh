@@ -38,10 +38,7 @@ main() {
   # Do not search PATHS on a host that has never been a swarm member. Such a host has no service data, even if `cloudInit`
   # has put files at those paths.
   [[ -e $MEMBERSHIP ]] || PATHS=''
-  if [[ ! -e $MEMBERSHIP || $(<"$MEMBERSHIP") != "$desired_membership" ]]; then
-    record_membership "$desired_membership"
-    is_new=yes
-  fi
+  [[ -e $MEMBERSHIP && $(<"$MEMBERSHIP") == "$desired_membership" ]] || is_new=yes
   # Prepare for the port checks of a new node. A host that has just left another swarm counts as new too.
   if [[ $is_new || $SWARM_STATE == inactive ]]; then
     warn_of_host_firewall
@@ -75,6 +72,7 @@ main() {
   [[ ! ${IMAGE_DAYS-} ]] || schedule_cleanup "$IMAGE_DAYS"
   [[ $ROLE != manager ]] || schedule_minute
   report_data "${PATHS-}"
+  record_membership "$desired_membership"
   printf '%s\n' "$SWARM_NODE"
 }
 

@@ -248,3 +248,10 @@ test("a host that was in another swarm responds to the port checks of this swarm
   expect(host.calls()).toContain("systemctl restart digitalocean-swarm-ports.service");
   expect(restartsOf(host)).toBe(0);
 });
+
+test("a rebuilt host whose first join has failed still reports no file of `cloudInit` as data", async () => {
+  const host = new FakeHost().install("ps").write("srv/seed", "from cloudInit");
+  const facts = { LISTED: "me:worker:down", PATHS: host.path("srv") };
+  expect((await repair(host, { ...facts, MANAGERS: await nobody(), JOIN_SECONDS: 1 })).code).toBe(1);
+  expect(await repair(host, facts)).toMatchObject({ code: 0, stdout: joinedAs("joined-node") });
+});
