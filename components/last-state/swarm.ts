@@ -34,6 +34,10 @@ export interface LastLeave {
   readonly isUnguarded: boolean;
 }
 
+type RotationNumbers = Readonly<
+  Record<"caRotation" | "workerTokenRotation" | "managerTokenRotation", number>
+>;
+
 /** The Commands of one swarm in the last state. The methods accept Command names without the `<swarm name>-` prefix. */
 export class LastSwarm {
   private readonly commands: ReadonlyMap<string, Partial<CommandOutputs>>;
@@ -103,11 +107,18 @@ export class LastSwarm {
     return triggers && { isOn: triggers[0] === "on", login };
   }
 
-  /** The last successful run of the script that rotates and reads the join tokens, if that script has ever run. */
-  public get rotation(): { readonly caRotation?: number; readonly stdout?: string } | undefined {
-    const { create, stdin, stdout } = this.command("rotation") ?? {};
-    const caRotation = valuesIn(stdin).ca_rotation as number | undefined;
-    return create === undefined ? undefined : { caRotation, stdout };
+  /** The numbers of the last successful rotations, and the tokens that the script has printed, if the script has run. */
+  public get rotation(): { readonly numbers: RotationNumbers; readonly stdout?: string } | undefined {
+    const command = this.command("rotation");
+    if (!command) return undefined;
+
+    const values = valuesIn(command.stdin);
+    const numbers = {
+      caRotation: Number(values.ca_rotation ?? 0),
+      workerTokenRotation: Number(values.worker_token_rotation ?? 0),
+      managerTokenRotation: Number(values.manager_token_rotation ?? 0),
+    };
+    return { numbers, stdout: command.stdout };
   }
 
   /** The login of the control endpoint, as the last update has stored it for the removal of nodes. */

@@ -12,6 +12,8 @@ export interface SshLogin {
   readonly user: string;
   readonly privateKey: string;
   readonly bastion?: BastionOutput;
+  /** Whether a host without known host keys is accepted unverified, as `@pulumi/command` accepts it. @default false */
+  readonly trustsUnknownHosts?: boolean;
 }
 
 export interface SshHost {
@@ -65,7 +67,7 @@ export function writeClientFiles(
     "known_hosts",
     hosts.flatMap(({ alias, hostKeys }) => hostKeys.map(hostKey => `${alias} ${hostKey}\n`)).join(""),
   );
-  return write("config", hosts.map(host => hostBlock(host, knownHosts)).join("\n"));
+  return write("config", hosts.map(host => hostBlock(host, knownHosts, login.trustsUnknownHosts)).join("\n"));
 }
 
 /**
@@ -85,7 +87,12 @@ function bastionHost({ host, port, user, hostKey }: BastionOutput, prefix: strin
 }
 
 /** Returns a host's section of the SSH configuration. */
-function hostBlock({ alias, address, port, user, hostKeys, through, key }: Host, knownHosts: string): string {
+function hostBlock(
+  { alias, address, port, user, hostKeys, through, key }: Host,
+  knownHosts: string,
+  trustsUnknown = false,
+): string {
+  const isVerified = hostKeys.length > 0 || !trustsUnknown;
   // If the stack's outputs contain no host key for this host, verify the host against the user's own known_hosts, without
   // writing to that file.
   const files = hostKeys.length > 0 ? quoted(knownHosts) : "~/.ssh/known_hosts";
@@ -98,8 +105,8 @@ function hostBlock({ alias, address, port, user, hostKeys, through, key }: Host,
     "  IdentitiesOnly yes",
     "  IdentityAgent none",
     ...(hostKeys.length > 0 ? [`  HostKeyAlias ${alias}`] : []),
-    `  UserKnownHostsFile ${files}`,
-    "  StrictHostKeyChecking yes",
+    `  UserKnownHostsFile ${isVerified ? files : "/dev/null"}`,
+    `  StrictHostKeyChecking ${isVerified ? "yes" : "no"}`,
     "  UpdateHostKeys no",
     "  BatchMode yes",
     "  ConnectTimeout 10",

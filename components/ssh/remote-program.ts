@@ -23,6 +23,8 @@ interface Endpoint {
 /** The connection of a Command. */
 export interface Login extends Endpoint {
   readonly proxy?: Endpoint;
+  /** See `SshLogin`. */
+  readonly trustsUnknownHosts?: boolean;
 }
 
 export class RemoteError extends Error {
@@ -47,12 +49,12 @@ export class RemoteProgram {
    * Writes the login's keys to a temporary folder, and starts a command on the host with `ssh`.
    * @param command - A line for the login shell.
    */
-  public constructor({ proxy, ...login }: Login, command: string) {
+  public constructor({ proxy, trustsUnknownHosts, ...login }: Login, command: string) {
     atExit.add(this.close);
     const host = { alias: ALIAS, address: login.host, hostKeys: login.hostKey ? [login.hostKey] : [] };
     const config = writeClientFiles(
       this.folder.path,
-      { ...withDefaults(login), bastion: proxy && withDefaults(proxy) },
+      { ...withDefaults(login), bastion: proxy && withDefaults(proxy), trustsUnknownHosts },
       [host],
     );
     this.child = spawn("ssh", ["-F", config, ALIAS, command], { env: process.env });
@@ -73,7 +75,7 @@ export class RemoteProgram {
     let stderr = "";
     this.child.stderr.on("data", (chunk: Buffer) => (stderr = (stderr + chunk.toString()).slice(-2000)));
     this.exit = new Promise(resolve => {
-      this.child.on("error", error => resolve(new RemoteError(error.message, null)));
+      this.child.on("error", error => resolve(new RemoteError(error.message, NO_CONNECTION)));
       this.child.on("close", code =>
         resolve(new RemoteError(stderr.trim() || "the connection was lost", code)),
       );

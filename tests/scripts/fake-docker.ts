@@ -78,8 +78,13 @@ function info(engine: FakeEngine, view: string): string {
     return lines(engine.voters.map(({ NodeID, Addr }) => `${NodeID} ${Addr}`));
   if (view.startsWith("{{range .Swarm.RemoteManagers}}"))
     return [...engine.nodes.values()].map(({ ManagerStatus }) => `${ManagerStatus?.Addr ?? ""} `).join("");
-  if (view.startsWith('{"isManager"'))
-    return JSON.stringify({ isManager: manager, clusterId: manager && hasLeader ? swarm.ID : "" });
+  if (view.startsWith('{{with .Swarm}}{"isManager"'))
+    return JSON.stringify({
+      isManager: manager,
+      clusterId: manager && hasLeader ? swarm.ID : "",
+      state,
+      error,
+    });
   if (view === "{{.DockerRootDir}}") return root;
   if (view === "{{.Swarm.NodeID}}") return nodeId;
   if (view === "{{.Swarm.Error}}") return error;

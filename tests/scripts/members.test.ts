@@ -1,5 +1,11 @@
 /** The program asks the managers for their nodes and tokens. A stand-in for `ssh` runs members.py on fake hosts. */
-import { managerWithState, type Survey, surveySwarm } from "../../components/swarm/membership/ask-managers";
+import {
+  askForTokens,
+  engineStates,
+  type Survey,
+  surveySwarm,
+} from "../../components/swarm/membership/ask-managers";
+import { managerWithState } from "../../components/swarm/membership/recovery-host";
 import { NO_LEADER, type NodeState } from "./engine-objects";
 import { FakeHost, where } from "./fake-host";
 
@@ -25,6 +31,7 @@ function loginsTo(...hosts: (FakeHost | "off" | "hangs")[]) {
     `#!/bin/bash
     host=$(sed -n 's/^  HostName //p' "$2")
     [[ $host != off ]] || { echo "ssh: connect to host off port 22: Connection refused" >&2; exit 255; }
+    grep -q "StrictHostKeyChecking no" "$2" || { echo "Host key verification failed." >&2; exit 255; }
     [[ $host != hangs ]] || exec sleep 600
     exec env -i FAKE="$host" PATH="$host/bin" DOCKER_SOCKET="$host/socket" WAIT_SECONDS=1 ${where("bash")} -c "$4"`,
   );
@@ -123,7 +130,28 @@ test.each<[string, () => FakeHost[], string | undefined]>([
     "manager-0",
   ],
   ["a later manager otherwise", () => [new FakeHost(), healthy().is({ hasLeader: false })], "manager-1"],
+  [
+    "a manager whose certificate has expired",
+    () => [new FakeHost(), new FakeHost().is({ state: "error", error: "not valid after Thu" })],
+    "manager-1",
+  ],
   ["no manager of another swarm", () => [new FakeHost(), healthy().manager("theirs")], undefined],
 ])("a recovery runs on %s", async (_, hosts, expected) => {
-  expect(await managerWithState(loginsTo(...hosts()), "the-cluster")).toBe(expected);
+  expect(managerWithState(await engineStates(loginsTo(...hosts())), "the-cluster")).toBe(expected);
+});
+
+test.each([
+  [{ state: "locked" }, /manager-1 is locked/],
+  [{ down: true }, /Docker does not respond on manager-1/],
+] as const)("no new swarm replaces the state that a manager may have: %j", async (engine, reason) => {
+  const states = await engineStates(loginsTo(new FakeHost(), new FakeHost().is(engine)));
+  expect(() => managerWithState(states, "the-cluster")).toThrow(reason);
+});
+
+test("a preview gets the tokens from any manager of this swarm", async () => {
+  const host = healthy();
+  const { Worker: worker, Manager: managerToken } = host.engine.swarm.JoinTokens;
+  const logins = loginsTo("hangs", new FakeHost(), host);
+  expect(await askForTokens(logins, "the-cluster")).toEqual({ worker, manager: managerToken });
+  expect(await askForTokens(logins.slice(1), "another")).toBeUndefined();
 });

@@ -50,6 +50,7 @@ async function repair(host: FakeHost, facts: Partial<Inputs["join"]>) {
       RECONCILE: "again",
       MANAGERS: address,
       IS_SPARE: "true",
+      HAS_MAJORITY: "true",
       PORT_FROM_MANAGER: "unchecked",
       WORKING_MANAGERS: address,
       EARLIEST_TIME: now - 3000,
@@ -190,6 +191,11 @@ describe("a node that has not shown that it can return keeps its state", () => {
   test.each<[string, () => Promise<Partial<Inputs["join"]>> | Partial<Inputs["join"]>, RegExp]>([
     ["the quorum may need the manager", () => ({ IS_SPARE: "" }), /might lose their leader/],
     [
+      "no other manager works",
+      () => ({ LISTED: "nothing", WORKING_MANAGERS: "" }),
+      /might lose their leader/,
+    ],
+    [
       "it misses one of the managers",
       async () => ({ WORKING_MANAGERS: `${(await listen()).address} ${await nobody()}` }),
       /its connections to the manager at [\d.:]+ fail/,
@@ -211,6 +217,20 @@ describe("a node that has not shown that it can return keeps its state", () => {
     const { code, stderr } = await repair(host, { ...down, ...(await facts()) });
     expect(code).toBe(1);
     expect(stderr).toMatch(reason);
+    expectUntouched(host);
+  });
+
+  test("if it is a manager that still votes, although its engine does not respond", async () => {
+    const host = hostWith({ down: true });
+    expect((await repair(host, { LISTED: "me:manager:works" })).stderr).toMatch(
+      /still counts on this manager/,
+    );
+    expectUntouched(host);
+  });
+
+  test("if it is a manager that only a minority of the managers does not know", async () => {
+    const host = hostWith(MANAGER);
+    expect((await repair(host, { LISTED: "nothing", HAS_MAJORITY: "" })).stderr).toMatch(/are a minority/);
     expectUntouched(host);
   });
 

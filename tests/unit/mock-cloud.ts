@@ -25,6 +25,8 @@ export interface MockOptions {
   readonly bornAt?: string;
   /** What the managers report before a join in an existing swarm. @default SURVEY */
   readonly survey?: Survey | Failure[];
+  /** The tokens that the managers report to a preview. By default no manager responds. */
+  readonly tokensInPreview?: Survey["tokens"];
   /** The name of the manager that has the swarm's state in a recovery. */
   readonly survivor?: string;
   /** The output of the hosts' login shells before each answer, and after it. */

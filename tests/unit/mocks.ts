@@ -153,7 +153,11 @@ export async function startRecording(options: MockOptions = {}, engine?: Engine)
     surveys.push(hosts.map(({ login }) => login.host));
     return Promise.resolve(options.survey ?? SURVEY);
   });
-  jest.spyOn(managers, "managerWithState").mockResolvedValue(options.survivor);
+  jest.spyOn(managers, "askForTokens").mockResolvedValue(options.tokensInPreview);
+  const survivor = { isManager: true, clusterId: "", state: "active", error: "" };
+  jest
+    .spyOn(managers, "engineStates")
+    .mockResolvedValue(new Map(options.survivor ? [[options.survivor, survivor]] : []));
   jest.spyOn(git, "originOf").mockImplementation(originOnce);
   // A test that reads the notes has its own mock.
   if (!jest.isMockFunction(pulumi.log.info)) jest.spyOn(pulumi.log, "info").mockResolvedValue();

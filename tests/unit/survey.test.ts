@@ -1,9 +1,14 @@
 /** When the program asks the managers before a join, and what the joins get from their report. */
+import { local } from "@pulumi/command";
+
+import { SwarmCluster } from "../../components";
 import type { ListedNode } from "../../components/swarm/membership/members";
+import { CLUSTER } from "./cluster";
 import { programOf, type Settings } from "./edits";
 import { FIRST_TOKENS, SECOND_TOKENS, SURVEY } from "./mocks";
 import { outputsOfCluster } from "./partial-updates";
 import { peersOf, sentTo, tokenOf } from "./sent";
+import { UNKNOWN } from "./unwrap";
 import { planViolations, runUpdate, type Update } from "./updates";
 
 const MANAGERS = ["203.0.113.10", "203.0.113.11", "203.0.113.12"];
@@ -20,7 +25,7 @@ const joinsRunIn = ({ operations }: Update) =>
     operation === "same" ? [] : (/demo-(.*)-join$/.exec(key)?.[1] ?? []),
   );
 
-test("a new cluster, an unchanged cluster and a preview log in to no manager", async () => {
+test("a new cluster, an unchanged cluster and a preview take no survey", async () => {
   const updates = [
     last,
     await runUpdate(programOf(RECONCILED)),
@@ -115,4 +120,25 @@ test.each([
   // No preview knows which nodes keep their IDs, so it plans replacements that the update may not need.
   const violations = planViolations(await runUpdate(program, { last, preview: true }), update);
   expect(violations.filter(text => !text.includes('operation: "replace" became'))).toEqual([]);
+});
+
+describe("a resource of the user that has a token as an input", () => {
+  const program = (args: object) => () => {
+    const { workerToken } = new SwarmCluster("demo", { ...CLUSTER, ...args });
+    new local.Command("user", { stdin: workerToken });
+  };
+
+  test.each([
+    ["the managers' token", GROWN, SECOND_TOKENS, SECOND_TOKENS.worker],
+    ["the stored token if no manager responds", RECONCILED, undefined, FIRST_TOKENS.worker],
+    ["an unknown token before a rotation", { swarm: { caRotation: 1 } }, FIRST_TOKENS, UNKNOWN],
+  ])("gets %s in a preview", async (_, args, tokensInPreview, expected) => {
+    const preview = await runUpdate(program(args), { last, preview: true, tokensInPreview });
+    expect(preview.get("user").inputs.stdin).toBe(expected);
+  });
+
+  test("depends on no Command that Pulumi deletes before it replaces that Command", async () => {
+    const { dependencies, secrets } = (await runUpdate(program(GROWN), { last })).get("user");
+    expect([dependencies, secrets]).toEqual([["Command demo-bootstrap"], ["stdin"]]);
+  });
 });

@@ -20,7 +20,7 @@ export interface Update extends Recording {
   readonly operations: ReadonlyMap<string, Operation>;
 }
 
-interface UpdateOptions extends Pick<MockOptions, "preview" | "survey" | "survivor"> {
+interface UpdateOptions extends Pick<MockOptions, "preview" | "survey" | "survivor" | "tokensInPreview"> {
   readonly last?: Update;
   /** Whether `--target` or `--exclude` leaves a resource out. */
   readonly skips?: (resource: Recorded) => boolean;

@@ -4,6 +4,7 @@
 # Besides the input of join.sh, it needs what the managers have just reported:
 #   LISTED: this host's entries in the node list, as words "ID:ROLE:works" or "ID:ROLE:down", or the word "nothing".
 #   IS_SPARE: set if the other managers keep a leader without this host.
+#   HAS_MAJORITY: set if most of the program's managers work in the swarm that has reported.
 #   PORT_FROM_MANAGER: what a manager has found at ADVERTISE: open, closed, silent or unchecked.
 #   WORKING_MANAGERS: the other managers that work (ip:port, as words).
 #   EARLIEST_TIME, LATEST_TIME: the times between which a right clock is, in seconds since 1970.
@@ -112,8 +113,13 @@ unlock_if_locked() {
 # Fails unless the host has shown that it could join again.
 require_way_back() {
   local manager free_kib free_inodes
-  [[ $IS_SPARE ]] ||
+  [[ $IS_SPARE && $WORKING_MANAGERS ]] ||
     refuse_repair "the other managers might lose their leader without this manager. Follow the advice of 'digitalocean-swarm status'"
+  # IS_SPARE counts on the managers that work, so several of them must not be repaired at the same time.
+  [[ $SWARM_STATE || " $LISTED " != *:manager:works\ * ]] || engine_has_failed ||
+    refuse_repair "the swarm still counts on this manager, although its engine does not respond. Follow the advice of 'digitalocean-swarm status'"
+  [[ $HAS_MAJORITY || $SWARM_MANAGER != true || $LISTED != nothing ]] ||
+    refuse_repair "the managers at $WORKING_MANAGERS do not know this manager, and are a minority, whose state may be older. To keep their swarm, run 'docker swarm leave --force' on this host. To keep this host's swarm, run that command on those managers, and raise swarm.generation by one"
 
   for manager in $WORKING_MANAGERS; do
     reaches "$manager" ||

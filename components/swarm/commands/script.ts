@@ -14,6 +14,7 @@ export interface ServerFiles {
 export interface RepairFacts {
   readonly LISTED: string;
   readonly IS_SPARE: "true" | "";
+  readonly HAS_MAJORITY: "true" | "";
   readonly PORT_FROM_MANAGER: string;
   readonly WORKING_MANAGERS: string;
   readonly EARLIEST_TIME: number;

@@ -16,6 +16,7 @@ import type { ListedNode } from "./members";
 /** members.py waits up to three times, and the engine needs up to 30 s to say that it has no leader. */
 const SURVEY_SECONDS = 3 * BOUNDS.WAIT_SECONDS + 90;
 const STATE_SECONDS = 60;
+const TOKEN_SECONDS = 15;
 /** How often the logins are tried while none succeeds. The same update may have opened the firewall a moment ago. */
 const LOGIN_ROUNDS = 4;
 const PAUSE_MS = 5000;
@@ -38,6 +39,15 @@ export interface Survey {
   readonly time: number;
 }
 
+/** Returns the addresses of the managers that are ready and reachable, as `ip:port`. */
+export function workingManagers({ nodes }: Survey): string[] {
+  return nodes.filter(({ role, works }) => role === "manager" && works).map(({ address }) => address);
+}
+
+/** Returns whether more than half of a number of managers work in the reporting manager's swarm. */
+export const hasMajority = (survey: Survey, managers: number): boolean =>
+  2 * workingManagers(survey).length > managers;
+
 /** Why a manager has not responded. */
 export interface Failure {
   readonly name: string;
@@ -55,47 +65,69 @@ export async function surveySwarm(
   managers: readonly ManagerLogin[],
   clusterId: string,
 ): Promise<Survey | Failure[]> {
-  const workingManagers = ({ nodes }: Survey) =>
-    nodes.filter(({ role, works }) => role === "manager" && works).length;
   const question = {
     command: `python3 -BIS -c ${quote(`${IMPORTER}\nimport members`)} swarm`,
     stdin: `${packModules("members")}\n${JSON.stringify({ cluster: clusterId })}`,
     seconds: SURVEY_SECONDS,
-    isDecisive: (survey: Survey) => 2 * workingManagers(survey) > managers.length,
+    isDecisive: (survey: Survey) => hasMajority(survey, managers.length),
   };
 
   const { responses, failures } = await askAll(managers, question);
-  const [best] = [...responses.values()].sort((a, b) => workingManagers(b) - workingManagers(a));
+  const [best] = [...responses.values()].sort(
+    (a, b) => workingManagers(b).length - workingManagers(a).length,
+  );
   return best ?? failures;
 }
 
+/** Returns the swarm's join tokens, or `undefined` if no manager reports them at the first attempt. Secret. */
+export async function askForTokens(
+  managers: readonly ManagerLogin[],
+  clusterId: string,
+): Promise<Survey["tokens"] | undefined> {
+  const isOfSwarm = ({ ID }: { ID?: string }) => ID === clusterId;
+  const { responses } = await askOnce<{ ID?: string; JoinTokens: Record<"Worker" | "Manager", string> }>(
+    managers,
+    {
+      command: `curl --silent --max-time ${TOKEN_SECONDS} --unix-socket "\${DOCKER_SOCKET:-/var/run/docker.sock}" http://docker/swarm`,
+      stdin: "",
+      seconds: TOKEN_SECONDS,
+      isDecisive: isOfSwarm,
+    },
+  );
+
+  const tokens = [...responses.values()].find(isOfSwarm)?.JoinTokens;
+  return tokens && { worker: tokens.Worker, manager: tokens.Manager };
+}
+
 /** What a manager's engine reports about itself, even without a leader. */
-interface EngineState {
+export interface EngineState {
   readonly isManager: boolean;
   /** Empty without a leader. */
   readonly clusterId: string;
+  /** Docker's `LocalNodeState`. Empty if the engine does not respond. */
+  readonly state: string;
+  readonly error: string;
 }
 
-/**
- * Returns the name of the first manager that runs with a copy of the swarm's state, or `undefined` if none does.
- * @param clusterId - The ID of the swarm that is to be recovered. A manager with the leader of another swarm is passed over.
- */
-export async function managerWithState(
+/** Returns the state of each manager's engine, by the manager's name. A host that refuses the login has no entry. */
+export async function engineStates(
   managers: readonly ManagerLogin[],
-  clusterId: unknown,
-): Promise<string | undefined> {
+): Promise<ReadonlyMap<string, EngineState>> {
   const format =
-    '{"isManager":{{.Swarm.ControlAvailable}},"clusterId":"{{with .Swarm.Cluster}}{{.ID}}{{end}}"}';
+    '{{with .Swarm}}{"isManager":{{.ControlAvailable}},"clusterId":"{{with .Cluster}}{{.ID}}{{end}}",' +
+    '"state":"{{.LocalNodeState}}","error":{{json .Error}} }{{end}}';
+  const silent = JSON.stringify({
+    isManager: false,
+    clusterId: "",
+    state: "",
+    error: "",
+  } satisfies EngineState);
   const { responses } = await askAll<EngineState>(managers, {
-    command: `timeout ${STATE_SECONDS} docker info --format ${quote(format)}`,
+    command: `timeout ${STATE_SECONDS} docker info --format ${quote(format)} || echo ${quote(silent)}`,
     stdin: "",
-    seconds: STATE_SECONDS,
+    seconds: 2 * STATE_SECONDS,
   });
-
-  return managers.find(({ name }) => {
-    const state = responses.get(name);
-    return state?.isManager && ["", clusterId].includes(state.clusterId);
-  })?.name;
+  return responses;
 }
 
 interface Question<Response> {
@@ -131,7 +163,7 @@ async function askOnce<Response>(
 ): Promise<Responses<Response>> {
   const sessions = managers.map(({ name, login }) => {
     const asRoot = (login.user ?? "root") === "root" ? "" : "sudo -n ";
-    return { name, program: new RemoteProgram(login, asRoot + command) };
+    return { name, program: new RemoteProgram({ ...login, trustsUnknownHosts: true }, asRoot + command) };
   });
   const closeAll = () => sessions.forEach(({ program }) => program.close());
 

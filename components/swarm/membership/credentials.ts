@@ -1,14 +1,19 @@
 /** Reads and rotates the swarm's join tokens, root CA and unlock key. */
+import { isDeepStrictEqual } from "node:util";
+
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
+import { known } from "../../common/run";
 import type { SwarmContext } from "../commands/context";
 import { idOf, relayWarnings, resultIn, resultOf, stdoutOf } from "../commands/result";
 import { BOUNDS, input, type Inputs } from "../commands/script";
 import { rejoinTriggerOf } from "../released-states";
 import { digest } from "../updates/software";
+import { askForTokens } from "./ask-managers";
 import type { Initialised, JoinTokens } from "./bootstrap";
 import type { Member } from "./join";
+import { hostsToAsk } from "./joined-hosts";
 import { isFirstUpdate } from "./survey";
 
 /** How long to wait for all nodes to renew their certificates after the root CA is rotated. */
@@ -48,11 +53,12 @@ export interface CurrentTokens {
  */
 export function rotateAndReadTokens(
   context: SwarmContext,
-  { bootstrapped, firstTokens }: Initialised,
+  initialised: Initialised,
   members: readonly Member[],
   after: pulumi.Resource,
 ): CurrentTokens {
   const { settings } = context;
+  const { bootstrapped } = initialised;
   const { caRotation, workerTokenRotation, managerTokenRotation } = settings;
   const mustRun = pulumi
     .all([bootstrapped, isFirstUpdate(context)])
@@ -71,7 +77,8 @@ export function rotateAndReadTokens(
       WORKER_TOKEN_ROTATION: workerTokenRotation,
       MANAGER_TOKEN_ROTATION: managerTokenRotation,
       ROTATE_SECONDS,
-      AWAITS_CA: caRotation > Math.max(report.caRotation, (await context.last).rotation?.caRotation ?? 0),
+      AWAITS_CA:
+        caRotation > Math.max(report.caRotation, (await context.last).rotation?.numbers.caRotation ?? 0),
     } satisfies Inputs["rotate"]),
   );
   const nodeIds = pulumi.all(members.map(({ id }) => id));
@@ -100,10 +107,38 @@ export function rotateAndReadTokens(
     context.last.then(last => last.triggersOf("rotation")),
   );
 
-  const tokens = pulumi
-    .all([firstTokens, stdoutOf(rotation)])
-    .apply(([first, stdout]) => (stdout ? parseTokens(context, stdout) : first));
-  return { tokens: pulumi.secret(tokens), rotation };
+  return { tokens: pulumi.secret(tokensAfter(context, initialised, rotation)), rotation };
+}
+
+/**
+ * Returns the tokens that the Command `rotation` reads. The result must not depend on that Command: whenever Pulumi
+ * replaces the Command, it would first delete the user's resources that use a token, such as a droplet.
+ */
+function tokensAfter(
+  context: SwarmContext,
+  initialised: Initialised,
+  rotation: remote.Command,
+): pulumi.Output<JoinTokens> {
+  const { firstTokens, bootstrapped } = initialised;
+  const tokens = pulumi.all([firstTokens, bootstrapped]).apply(async ([first, report]) => {
+    const result = await known(stdoutOf(rotation).apply(stdout => ({ stdout })));
+    if (result) return result.stdout ? parseTokens(context, result.stdout) : first;
+
+    // Only a preview, or an update that has skipped the Command, gets here.
+    const { caRotation, workerTokenRotation, managerTokenRotation } = context.settings;
+    const lastNumbers = (await context.last).rotation?.numbers;
+    const isRotating = !isDeepStrictEqual(lastNumbers, {
+      caRotation,
+      workerTokenRotation,
+      managerTokenRotation,
+    });
+    if (isRotating || !pulumi.runtime.isDryRun()) return pulumi.unknown;
+
+    // An unknown token would show the replacement of each resource that uses the token.
+    const current = await askForTokens(await hostsToAsk(context, report.hostname), report.clusterId);
+    return current ?? known(storedTokens(context, initialised));
+  });
+  return tokens as pulumi.Output<JoinTokens>;
 }
 
 /**

@@ -9,10 +9,10 @@ import { input, type Inputs, type ServerFiles } from "../commands/script";
 import type { DockerApi } from "../docker-api/docker-api";
 import { rejoinTriggers } from "../released-states";
 import { engineAddresses, tunnelAddress } from "./addresses";
-import type { Survey } from "./ask-managers";
+import { type Survey, workingManagers } from "./ask-managers";
 import type { Bootstrap, JoinTokens } from "./bootstrap";
 import { assignToFirstManager } from "./control-endpoint";
-import { repairFacts, workingManagers } from "./repair-facts";
+import { repairFacts } from "./repair-facts";
 import { mayRepair, surveyBeforeJoins } from "./survey";
 
 /** A node, and the Command that joined it to the swarm. */
@@ -74,7 +74,7 @@ export function joinNodes(
     join(context, node, { ...shared, survey: surveyFor(node), server: api.filesOf(node) });
 
   const first = joinOf(context.firstManager);
-  const firstHost = hostOnceJoined(first, bootstrapped, context.settings.generation);
+  const firstHost = hostOnceJoined(context, first, bootstrapped);
   const controlAddress = assignToFirstManager(context, firstHost);
   const members = context.args.nodes.map(node => (node === first.node ? first : joinOf(node)));
 
@@ -117,7 +117,7 @@ function join(context: SwarmContext, node: SwarmNode, details: JoinDetails): Mem
         GENERATION: settings.generation,
         RECONCILE: settings.reconcile,
         ...(survey?.paths.length ? { PATHS: survey.paths.join("\n") } : {}),
-        ...(survey && mayRepair(settings) ? repairFacts(survey, host) : {}),
+        ...(survey && mayRepair(settings) ? repairFacts(survey, host, context.managers.length) : {}),
         ...(imageCleanup ? { IMAGE_DAYS: imageCleanup.days } : {}),
         ...(settings.ports.store ? { STORE_PORT: settings.ports.store } : {}),
         ...(settings.ports.tunnel ? { TUNNEL_ADDRESS: tunnelAddress(facts, settings) } : {}),
@@ -190,13 +190,16 @@ function admission(
  * @param bootstrapped - The report of the swarm's initialisation, which names the host that ran it.
  */
 function hostOnceJoined(
+  { last, settings: { generation } }: SwarmContext,
   { node, id }: Member,
   bootstrapped: pulumi.Output<Bootstrap>,
-  generation: number,
 ): pulumi.Output<HostFacts> {
   // A preview does not know the report of a swarm that is about to be initialised. Any manager may run a recovery.
-  const mustJoin = Promise.all([known(bootstrapped), known(node.host)]).then(
-    ([report, host]) => generation > 0 || (report !== undefined && report.hostname !== host?.hostname),
+  const mustJoin = Promise.all([known(bootstrapped), known(node.host), last]).then(
+    ([report, host, { generations }]) => {
+      const isRecovery = generation > 0 && !generations.includes(generation);
+      return isRecovery || (report !== undefined && report.hostname !== host?.hostname);
+    },
   );
   const joined = pulumi.output(mustJoin).apply(waits => pulumi.output(waits ? id : ""));
   return pulumi.all([node.host, bootstrapped, joined]).apply(([host]) => host);

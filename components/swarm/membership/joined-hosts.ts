@@ -15,3 +15,21 @@ export async function loginsOf(context: SwarmContext, nodes: readonly SwarmNode[
   const logins = await Promise.all(nodes.map(node => known(context.connectionTo(node))));
   return nodes.flatMap(({ name }, index) => (logins[index] ? { name, login: logins[index] } : []));
 }
+
+/**
+ * Returns the logins of the managers' hosts that may be in the swarm already.
+ * @param hostname - The host that has initialised the swarm.
+ */
+export async function hostsToAsk(context: SwarmContext, hostname: string): Promise<ManagerLogin[]> {
+  const isMember = async (node: SwarmNode) =>
+    (await hasJoined(context, node)) || (await known(node.host))?.hostname === hostname;
+  const areMembers = await Promise.all(context.managers.map(isMember));
+  const logins = await loginsOf(
+    context,
+    context.managers.filter((_, index) => areMembers[index]),
+  );
+
+  // While the first manager is being replaced, the control endpoint still leads to its predecessor.
+  const control = areMembers[0] ? undefined : (await context.last).controlLogin;
+  return control ? [...logins, { name: "the control endpoint", login: control }] : logins;
+}

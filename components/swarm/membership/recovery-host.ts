@@ -1,10 +1,11 @@
 /** Chooses the manager on which a higher `swarm.generation` recovers the swarm. */
 import * as pulumi from "@pulumi/pulumi";
 
+import { UserError } from "../../common/errors";
 import { lastOutput } from "../../last-state/outputs";
 import { surroundings } from "../../surroundings/surroundings";
 import type { SwarmContext } from "../commands/context";
-import { managerWithState } from "./ask-managers";
+import { type EngineState, engineStates } from "./ask-managers";
 import { hasJoined, loginsOf } from "./joined-hosts";
 
 /**
@@ -25,11 +26,42 @@ export function recoveryPosition(context: SwarmContext): pulumi.Output<number> {
 
     const survivors = managers.filter((_, position) => haveJoined[position]);
     const clusterId = await lastOutput("Swarm", namePrefix, "clusterId");
-    const chosen = await managerWithState(await loginsOf(context, survivors), clusterId);
-    return Math.max(
-      0,
-      managers.findIndex(({ name }) => name === chosen),
-    );
+    const chosen = managerWithState(await engineStates(await loginsOf(context, survivors)), clusterId);
+    const position = managers.findIndex(({ name }) => name === chosen);
+    return Math.max(position, 0);
   };
   return pulumi.output(choose()) as pulumi.Output<number>;
+}
+
+/**
+ * Returns the name of the first manager that can recover the swarm, or `undefined` if none has the swarm's state.
+ *
+ * @param clusterId - The ID of the swarm that is to be recovered. A manager with the leader of another swarm is passed over.
+ * @throws UserError if a new swarm might replace a state that is intact.
+ */
+export function managerWithState(
+  states: ReadonlyMap<string, EngineState>,
+  clusterId: unknown,
+): string | undefined {
+  const firstWith = (condition: (engine: EngineState) => boolean) =>
+    [...states].find(([, engine]) => condition(engine))?.[0];
+
+  // An expired certificate stops a manager, and leaves its state intact. See scripts/shared/expired.sh.
+  const usable =
+    firstWith(engine => engine.isManager && ["", clusterId].includes(engine.clusterId)) ??
+    firstWith(({ error }) => error.includes("not valid after"));
+  if (usable) return usable;
+
+  const locked = firstWith(({ state }) => state === "locked");
+  if (locked)
+    throw new UserError(
+      `no new swarm was created, because ${locked} is locked, and may have the swarm's state. Run \`digitalocean-swarm unlock\`, and then \`pulumi up\` again`,
+    );
+
+  const silent = firstWith(({ state }) => state === "");
+  if (silent)
+    throw new UserError(
+      `no new swarm was created, because Docker does not respond on ${silent}, which may have the swarm's state. See "Docker has failed" in docs/troubleshooting.md, and then run \`pulumi up\` again`,
+    );
+  return undefined;
 }

@@ -8,9 +8,9 @@ import type { SwarmNode } from "../../nodes/node";
 import { surroundings } from "../../surroundings/surroundings";
 import type { SwarmContext } from "../commands/context";
 import { rejoinTriggerOf } from "../released-states";
-import { type Failure, type ManagerLogin, type Survey, surveySwarm } from "./ask-managers";
+import { type Failure, type Survey, surveySwarm } from "./ask-managers";
 import type { Bootstrap } from "./bootstrap";
-import { hasJoined, loginsOf } from "./joined-hosts";
+import { hasJoined, hostsToAsk } from "./joined-hosts";
 
 /**
  * Returns whether this update forms the swarm for the first time. The report of the initialisation then has the current
@@ -59,7 +59,7 @@ async function takeSurvey(
   const report = await known(bootstrapped);
   if (pulumi.runtime.isDryRun() || !report) return pulumi.unknown;
 
-  const result = await surveySwarm(await hostsToAsk(context, report), report.clusterId);
+  const result = await surveySwarm(await hostsToAsk(context, report.hostname), report.clusterId);
   if (!Array.isArray(result)) return result;
 
   const repeats = await Promise.all(context.args.nodes.map(node => mustJoinAgain(context, node)));
@@ -76,25 +76,15 @@ async function mustJoinAgain({ last, settings }: SwarmContext, { name }: SwarmNo
   return join !== undefined && join.rejoinTrigger !== rejoinTriggerOf(settings);
 }
 
-/** Returns the logins of the managers' hosts that may be in the swarm already. */
-async function hostsToAsk(context: SwarmContext, { hostname }: Bootstrap): Promise<ManagerLogin[]> {
-  const isMember = async (node: SwarmNode) =>
-    (await hasJoined(context, node)) || (await known(node.host))?.hostname === hostname;
-  const areMembers = await Promise.all(context.managers.map(isMember));
-  const logins = await loginsOf(
-    context,
-    context.managers.filter((_, index) => areMembers[index]),
-  );
-
-  // While the first manager is being replaced, the control endpoint still leads to its predecessor.
-  const control = areMembers[0] ? undefined : (await context.last).controlLogin;
-  return control ? [...logins, { name: "the control endpoint", login: control }] : logins;
-}
-
 const listOf = (failures: readonly Failure[]): string =>
   failures.map(({ name, reason }) => `\n  - ${name}: ${reason}`).join("");
 
 function noRepairError(failures: readonly Failure[]): string {
+  if (failures.every(({ isUnreachable }) => isUnreachable))
+    return (
+      `no node was repaired or restarted, because this machine's \`ssh\` could not log in to any manager:${listOf(failures)}\n` +
+      "Check that OpenSSH's client is installed, and run `digitalocean-swarm status`"
+    );
   return (
     `no node was repaired or restarted, because no manager has reported a leader:${listOf(failures)}\n` +
     "Run `digitalocean-swarm status`, and bring back more than half of the managers. " +
