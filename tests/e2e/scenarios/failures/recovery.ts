@@ -230,7 +230,7 @@ const DAMAGED: Scenario = {
     const { log } = await world.up(nextGeneration(config()));
     if (hasContainer) assert.match(log, /warning: a container of store_cache .*app\.db/);
     assert.match(log, /warning: initialised a new swarm, which has no service, secret/);
-    const [, kept] = /The damaged files are kept in (\S+)/.exec(log) ?? assert.fail(log);
+    const [, kept] = /Its former swarm folder is kept as (\S+)/.exec(log) ?? assert.fail(log);
     await must(world, manager, `ls ${kept}/raft/*/*.wal`);
     await ledger.check();
     await ledger.close();
