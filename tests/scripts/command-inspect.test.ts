@@ -191,7 +191,7 @@ test.each([
 test("only a node that does not work probes the managers, and its advice names the manager that it misses", async () => {
   cluster({ status: viewWith(["web-1"], ["manager-2"]) });
   const text = said(await status());
-  expect(text).toMatch(/from web-1 to manager-2 \S+ fail.*Check the network of manager-2:/);
+  expect(text).toMatch(/to manager-2 \S+ fail.* from web-1.*Check the network of manager-2:/);
   expect(text).not.toContain("swarm.reconcile");
   expect(fake.calls().filter(call => call.includes(addresses.open))).toEqual([
     expect.stringContaining(" web-1 "),

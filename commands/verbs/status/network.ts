@@ -10,6 +10,8 @@ const SHOW_NETWORK = "ip -statistics link; iptables -S; nft list ruleset";
 export interface NetworkFailure {
   readonly what: string;
   readonly todo: string;
+  /** Whether the evidence points to another node's network. */
+  readonly isElsewhere?: boolean;
 }
 
 /** Returns a failure if a node does not reach a manager, or if the managers do not reach a manager. */
@@ -25,9 +27,18 @@ export function networkFailure(evidence: Evidence, node: NodeOutput): NetworkFai
     const failed = managers.filter(manager => hasFailed(evidence, manager));
     if (failed.length > 0) return { what, todo: fixFirst(failed) };
 
-    // A node that reaches another manager has a working network. A single path may fail at either end.
-    const suspects = reached.length > 0 ? managers : unreached.length > 1 ? [name] : [name, ...managers];
-    return { what, todo: networkAdvice(evidence, suspects, unreached[0].address) };
+    const { address } = unreached[0];
+    if (reached[0])
+      return {
+        what: `connections to ${targets} fail or lose packets when they come from ${name}, which does reach ${reached[0].name}`,
+        todo: networkAdvice(evidence, managers, address),
+        isElsewhere: true,
+      };
+    // A single path may fail at either end.
+    return {
+      what,
+      todo: networkAdvice(evidence, unreached.length > 1 ? [name] : [name, ...managers], address),
+    };
   }
 
   const { port, address = "" } = listingOf(node, evidence.swarm) ?? {};

@@ -47,6 +47,7 @@ function memberProblem(evidence: Evidence, node: NodeOutput, host: HostView): Di
   if (aid) return { what, ...aid };
   if (clock) return withCause(clock);
   if (starting) return { what, ...starting };
+  if (network?.isElsewhere) return { ...network, what: `${network.what}. Also, ${what}` };
   return network ? withCause(network) : { what, ...adviceForFault(evidence, node, fault) };
 }
 
