@@ -233,6 +233,10 @@ describe("without a leader", () => {
     [unitIn("failed", "panic: page", "go.etcd.io/bbolt.Open github.com/moby/swarmkit/v2/node."), /tasks\.db/],
     [unitIn("failed", "unknown flag: --x"), /Fix the cause.*restart docker/],
     [unitIn("stopped"), /Start Docker/],
+    [
+      unitIn("failed", "tocommit", "github.com/sirupsen/logrus. go.etcd.io/raft/v3."),
+      /mv \S+\/swarm \S+\.damaged/,
+    ],
     [failsWith("irreparable WAL error"), /is damaged.*revert[^]*Raise `swarm\.generation` by one/],
     [failsWith("not valid after Thu"), /Raise `swarm\.generation` by one.*with its services/],
     [failsWith("new"), /restart docker.*If the problem remains, raise `swarm\.generation` by one/],
@@ -288,6 +292,12 @@ describe("a restart", () => {
     expect(said(withLeader([], hosts)).map(advisesRestart)).toEqual([true, false, false, true, true]);
   });
 
+  test("is advised instead of the repair while the swarm counts on a manager that hangs", () => {
+    const problems = said(withLeader([], { "manager-1": { ...HOST, engine: undefined } }));
+    expect(problems).toEqual(one(/If the problem remains, restart Docker/));
+    expect(problems.join()).not.toContain(REPAIR);
+  });
+
   test("and the repair both wait if the quorum needs a manager that hangs", () => {
     const view = withLeader(["manager-2"], {
       "manager-1": { ...HOST, engine: undefined },
@@ -298,6 +308,17 @@ describe("a restart", () => {
     );
     expect(said(view)[1]).toMatch(/keeps its volumes$/);
   });
+});
+
+test("a manager that only a minority of the managers has forgotten gets no repair", () => {
+  const view = withLeader(
+    [],
+    {},
+    { nodes: [engineNode("manager-0"), engineNode("web-0"), engineNode("web-1")] },
+  );
+  expect(said(view)).toEqual(
+    Array(2).fill(expect.stringMatching(/are a minority.*docker swarm leave --force/)),
+  );
 });
 
 test("a manager that was locked by hand is unlocked with the swarm's key, or else with the user's key", () => {

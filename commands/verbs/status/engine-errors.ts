@@ -10,7 +10,10 @@ export type Damage = "taskDatabase" | "raftState" | "expiredCertificate";
 
 /** Returns what a host's engine names as unusable, if its error or its stack trace shows that. */
 export function damageOf(host: HostView | undefined): Damage | undefined {
-  if (/bbolt.*swarmkit/.test(host?.engineUnit?.stack ?? "")) return "taskDatabase";
+  const { stack = "", error: lastError = "" } = host?.engineUnit ?? {};
+  if (/bbolt.*swarmkit/.test(stack)) return "taskDatabase";
+  // Raft's own checks of its log end the engine through the logger.
+  if (/logrus.*go\.etcd\.io\S*\/raft/.test(stack) && !lastError.includes("no space left")) return "raftState";
 
   const { LocalNodeState: state, Error: error = "" } = host?.engine?.Swarm ?? {};
   // A full disk also causes errors about these files, but leaves them intact.

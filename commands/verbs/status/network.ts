@@ -42,7 +42,10 @@ export function networkFailure(evidence: Evidence, node: NodeOutput): NetworkFai
   }
 
   const { port, address = "" } = listingOf(node, evidence.swarm) ?? {};
-  if (port === "silent" || (port === "closed" && isOwnPortOpen))
+  // An engine that keeps failing opens its port only for moments.
+  const state = evidence.host(name)?.engine?.Swarm?.LocalNodeState;
+  const isListening = isOwnPortOpen && (state === "active" || state === "pending");
+  if (port === "silent" || (port === "closed" && isListening))
     return {
       what: `the other managers cannot connect to ${name} at ${address}`,
       todo: networkAdvice(evidence, [name], address),

@@ -4,7 +4,7 @@
  */
 import { quote } from "../../../components/common/quote";
 import type { NodeOutput } from "../../../components/nodes/node";
-import { type Fault, isStarting, listingOf } from "../../inspect/membership";
+import { type Fault, isStarting, listingOf, runsAsManager, workingManagers } from "../../inspect/membership";
 import {
   type Advice,
   fixFirst,
@@ -21,6 +21,7 @@ import { damageOf } from "./engine-errors";
 import type { Evidence } from "./evidence";
 import { hasLostState, recoveryAdvice } from "./quorum";
 
+const LEAVE = "docker swarm leave --force";
 /** The faults that a node has for some time after the start of its engine. */
 const WHILE_STARTING: readonly Fault[] = [
   "stopped",
@@ -80,9 +81,23 @@ export function adviceForFault(evidence: Evidence, node: NodeOutput, fault: Faul
   if (fault === "wrongRole") return reconcile("which gives the node its role again");
 
   const listed = listingOf(node, swarm);
-  if (listed?.works && (fault === "noLeader" || fault === "slow"))
+  if (listed?.works && fault === "noLeader")
     return {
       todo: `The managers list that node as working. ${WAIT}. If the problem remains, ${onNode(node.name, "journalctl -u docker -n 50")} shows why`,
+    };
+  // The repair leaves a manager alone while the swarm counts on that manager.
+  if (listed?.works && listed.role === "manager" && (fault === "slow" || fault === "hanging"))
+    return {
+      todo: `The managers list that node as working. ${WAIT}. If the problem remains, restart Docker, which also restarts that node's containers: ${onNode(node.name, START_DOCKER)}`,
+      restarts: node.name,
+    };
+  if (
+    !listed &&
+    runsAsManager(evidence.host(node.name)) &&
+    2 * workingManagers(swarm).length <= managers.length
+  )
+    return {
+      todo: `The managers that do not know that node are a minority, so their state may be older. To keep their swarm, run ${onNode(node.name, LEAVE)}, which keeps the volumes. Otherwise run \`${LEAVE}\` on those managers. Then ${STATUS_AGAIN}`,
     };
   if (listed && !listed.isSpare) return adviceWithoutRepair(evidence, node, fault);
 
@@ -108,10 +123,11 @@ export function adviceForFault(evidence: Evidence, node: NodeOutput, fault: Faul
 function adviceWithoutRepair(evidence: Evidence, { name, role }: NodeOutput, fault: Fault): Advice {
   const host = evidence.host(name);
   const isOnlyManager = evidence.isOnlyManager(name);
+  const folder = quote(`${host?.dataRoot ?? "/var/lib/docker"}/swarm`);
   const restarts = host?.engineUnit ? undefined : name;
 
   if (damageOf(host) === "taskDatabase") {
-    const database = quote(`${host?.dataRoot ?? "/var/lib/docker"}/swarm/worker/tasks.db`);
+    const database = `${folder}/worker/tasks.db`;
     const command = onNode(name, `mv ${database} ${database}.damaged; ${START_DOCKER}`);
     return {
       todo: `Its task database is damaged. Docker rebuilds that file, and keeps the volumes: ${command}`,
@@ -119,7 +135,13 @@ function adviceWithoutRepair(evidence: Evidence, { name, role }: NodeOutput, fau
     };
   }
   if (fault === "stopped") return { todo: `Start Docker: ${onNode(name, START_DOCKER)}` };
-  if (fault === "crashed")
+  if (fault === "crashed" && isOnlyManager && damageOf(host) === "raftState") {
+    const command = onNode(name, `mv ${folder} ${folder}.damaged-$(date +%s); ${START_DOCKER}`);
+    return {
+      todo: `Docker cannot use its copy of the swarm's state. Rename that folder, which keeps the volumes: ${command}. Then ${STATUS_AGAIN}, which says how to form a new swarm`,
+    };
+  }
+  if (fault === "crashed" && !hasLostState(evidence, name))
     return {
       todo: `Fix the cause of that error, and then start Docker: ${onNode(name, START_DOCKER)}. \`journalctl -u docker\` on that node shows more`,
     };
