@@ -1,9 +1,9 @@
-import type { Problem } from "../../../components/common/problem";
+import type { Finding } from "./advice";
 import type { Path } from "./drift/difference";
 
 /** The problems found in the account, or the reason why the account was not checked. */
 export interface AccountView {
-  readonly findings: readonly Problem[];
+  readonly findings: readonly Finding[];
   readonly unasked?: string;
   /** The names of the nodes whose droplets are known to be running. */
   readonly running?: readonly string[];

@@ -15,6 +15,7 @@ import type { Cluster } from "../../pulumi/cluster";
 import type { Config } from "../../pulumi/config";
 import type { StateResource } from "../../pulumi/state";
 import type { AccountView } from "./account-view";
+import type { Finding } from "./advice";
 import { REFRESH, type Surroundings } from "./drift/difference";
 import { type Drift, findDrift } from "./drift/drift";
 import { withWorkingToken } from "./tokens";
@@ -92,7 +93,7 @@ async function compareAccount(
 
   // Check each droplet's VPC and block volumes.
   const [clusterVpcId] = cluster.nodes.flatMap(({ dropletId = "" }) => droplets.get(dropletId)?.vpcId ?? []);
-  const nodeProblems = nodes.map(async ({ name: node, dropletId = "", droplet }): Promise<Problem[]> => {
+  const nodeProblems = nodes.map(async ({ name: node, dropletId = "", droplet }): Promise<Finding[]> => {
     const problem = (what: string, todo: string) => ({ about: node, what, todo });
     if (!droplet) return [];
     if (droplet.vpcId !== clusterVpcId) return [{ about: node, ...otherVpcProblem(node) }];
@@ -105,7 +106,10 @@ async function compareAccount(
       (missingVolumes ?? []).map(async ({ id, resource }) => {
         const volume = `the block volume ${resource.slice(name.length + 1)}`;
         return (await api.find(`volumes/${id}`, "volume"))
-          ? problem(`${volume} was detached from ${node}`, reattachAdvice(id, dropletId))
+          ? {
+              ...problem(`${volume} was detached from ${node}`, reattachAdvice(id, dropletId)),
+              restarts: node,
+            }
           : problem(`${volume} of ${node} was deleted`, `${REFRESH}, which explains how to get a new volume`);
       }),
     );
