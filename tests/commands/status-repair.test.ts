@@ -172,6 +172,11 @@ describe("the network", () => {
     expect(said(withProbe(view, "manager-2", [], isOpen))).toEqual(one(advice));
   });
 
+  test("a manager whose network has just returned gets time to find its leader before the repair", () => {
+    const view = withProbe(withLeader(["manager-2"], { "manager-2": LEADERLESS }), "manager-2", [], true);
+    expect(said(view)).toEqual(one(new RegExp(`${AGAIN}\\. If the problem remains: ${REPAIR}`)));
+  });
+
   test("a leader that loses packets is named, instead of a healthy manager's load or MTU", () => {
     const mtu = {
       about: "manager-1",

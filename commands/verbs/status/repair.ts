@@ -116,7 +116,15 @@ export function adviceForFault(evidence: Evidence, node: NodeOutput, fault: Faul
     return reconcile(
       `${repair}. If the error is about Docker's configuration, correct the configuration first`,
     );
-  return reconcile(repair);
+
+  const advice = reconcile(repair);
+  if (fault !== "noLeader") return advice;
+  // After a failure of the network, gRPC may pause for up to two minutes before the leader connects again:
+  // https://github.com/grpc/grpc/blob/master/doc/connection-backoff.md
+  return {
+    ...advice,
+    todo: `That manager may still reconnect, so wait two minutes, and ${STATUS_AGAIN}. If the problem remains: ${advice.todo}`,
+  };
 }
 
 /** Returns the advice if the swarm has no leader, or would have none without this node. */
