@@ -82,7 +82,7 @@ give_up() {
   local -r recovery='If half of the managers or more are permanently lost, raise swarm.generation by one'
   case $1 in
     '') fail "could not join within $JOIN_SECONDS s: no manager of swarm $CLUSTER answered at: $MANAGERS. Check that this host can reach those addresses. $advice. $recovery" ;;
-    *'not have a leader'*) fail "could not join within $JOIN_SECONDS s, because the manager sees no leader ($1). $advice. $recovery" ;;
+    *'not have a leader'*) fail "could not join within $JOIN_SECONDS s, because the manager sees no leader. $advice. $recovery" ;;
     *'not yet valid'*) fail "could not join within $JOIN_SECONDS s, as the clock of this host or of a manager is wrong. Check 'timedatectl' on those hosts, then run 'pulumi up' again ($1)" ;;
     *) fail "could not join within $JOIN_SECONDS s: $1" ;;
   esac

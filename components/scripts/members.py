@@ -1,15 +1,15 @@
 """Reports the swarm's nodes and join tokens. The program runs this on all managers before any host joins
 an existing swarm, or is repaired. It changes nothing.
 
-In: cluster: the swarm's ID.
+In: cluster: the swarm's ID. is_repair: whether the nodes that do not work will be repaired.
 Out: JSON, the `Survey` of swarm/membership/ask-managers.ts. It is secret.
 """
 
 import json
 import time
 
-from checks.members import describe_members
-from client.inspect import inspect_quorum, inspect_swarm
+from checks.members import describe_members, may_return
+from client.inspect import inspect_nodes, inspect_quorum, inspect_swarm
 from model.mounts import is_path
 from shared.engine import ask
 from shared.progress import WAIT_SECONDS, retry, run_step, wait_until
@@ -18,8 +18,11 @@ from shared.swarm import all_reported, look_at_swarm, require_manager_of
 from shared.tokens import join_token
 
 
-def main(node: str, cluster: str) -> None:
+def main(node: str, cluster: str, is_repair: bool) -> None:
     require_manager_of(node, cluster)
+    if is_repair:
+        what = "the nodes that still run their swarm to reconnect"
+        wait_until(node, WAIT_SECONDS, what, lambda: not any(map(may_return, inspect_nodes(node))))
     # After an election, the new leader does not know yet which nodes work.
     wait_until(node, WAIT_SECONDS, "the nodes to report to the leader", all_reported)
     # The end of a rotation would replace the tokens while a host joins.

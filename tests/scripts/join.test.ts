@@ -53,7 +53,7 @@ describe("an inactive host", () => {
       "the swarm has no leader",
       NO_LEADER,
       2,
-      /could not join within 1 s, because the manager sees no leader \(.*not have a leader.* Run 'digitalocean-swarm status'/,
+      /could not join within 1 s, because the manager sees no leader\. Run 'digitalocean-swarm status'/,
     ],
     // The second manager is not asked: it would give the same certificate.
     [

@@ -8,6 +8,7 @@ import {
 import { managerWithState } from "../../components/swarm/membership/recovery-host";
 import { NO_LEADER, type NodeState } from "./engine-objects";
 import { FakeHost, where } from "./fake-host";
+import { gossip } from "./machine";
 
 const named = (name: string, labels = {}) => ({ labels: { "digitalocean-swarm.node": name, ...labels } });
 const REACHABLE: NodeState = { Role: "manager", Reachability: "reachable" };
@@ -21,6 +22,13 @@ function manager(...states: NodeState[]): FakeHost {
 }
 const healthy = () => manager(REACHABLE, REACHABLE, REACHABLE);
 
+/** Only the tests that wait in vain shorten this limit. */
+let waitSeconds = 60;
+beforeEach(() => void (waitSeconds = 60));
+let gossipPort = "";
+beforeAll(async () => {
+  gossipPort = await gossip();
+});
 const { PATH } = process.env;
 afterEach(() => void (process.env.PATH = PATH));
 
@@ -33,7 +41,7 @@ function loginsTo(...hosts: (FakeHost | "off" | "hangs")[]) {
     [[ $host != off ]] || { echo "ssh: connect to host off port 22: Connection refused" >&2; exit 255; }
     grep -q "StrictHostKeyChecking no" "$2" || { echo "Host key verification failed." >&2; exit 255; }
     [[ $host != hangs ]] || exec sleep 600
-    exec env -i FAKE="$host" PATH="$host/bin" DOCKER_SOCKET="$host/socket" WAIT_SECONDS=1 ${where("bash")} -c "$4"`,
+    exec env -i FAKE="$host" PATH="$host/bin" DOCKER_SOCKET="$host/socket" GOSSIP_PORT=${gossipPort} WAIT_SECONDS=${waitSeconds} ${where("bash")} -c "$4"`,
   );
   process.env.PATH = machine.bin;
   return hosts.map((host, i) => ({
@@ -98,6 +106,13 @@ test("a node counts as down only once it has had the time to report to a new lea
   expect(verdicts(await survey(host))[3]).toEqual(["w0", true, true]);
 });
 
+test("before a repair, a node that is down but still runs its swarm gets the time to reconnect", async () => {
+  const host = healthy().node("w0", { State: "down" });
+  host.engine.when(/^GET \/nodes/, times => times === 3 && host.node("w0"));
+  const report = (await surveySwarm(loginsTo(host), "the-cluster", true)) as Survey;
+  expect(verdicts(report)[3]).toEqual(["w0", true, true]);
+});
+
 test.each(["off", "hangs"] as const)(
   "a first manager that is %s neither fails nor delays the report",
   async first => {
@@ -113,6 +128,7 @@ test("the majority's report counts, and not that of a manager that has become a 
 });
 
 test("without a leader in this swarm, each manager's error is returned", async () => {
+  waitSeconds = 1;
   const leaderless = healthy();
   leaderless.engine.when(/^GET \/swarm/, () => NO_LEADER);
   const failures = await surveySwarm(loginsTo("off", leaderless, healthy().manager("theirs")), "the-cluster");

@@ -149,7 +149,7 @@ describe("refusals", () => {
     const { code, stderr } = await host.run("reconcile-pool", variables("worker", roster({ nodeId: "w" })));
     expect(code).toBe(1);
     expect(stderr).toMatch(
-      /node-0: waited 60 s for the swarm to answer: .*not have a leader.*\nnode-0: error: this host \(the-host\) sees no leader\. .*\n$/,
+      /node-0: waited 60 s for the swarm to answer: this manager sees no leader\nnode-0: error: this host \(the-host\) sees no leader\. .*\n$/,
     );
   });
 

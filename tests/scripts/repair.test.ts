@@ -90,8 +90,12 @@ describe("a working member is not touched", () => {
     expectUntouched(host);
   });
 
-  test("a manager that has returned since the managers listed it as down", async () => {
-    const host = hostWith(MANAGER).node("me", { Role: "manager", Reachability: "reachable" });
+  test("a manager that returns by itself after an election", async () => {
+    const host = hostWith(MANAGER).node("me", { Role: "manager", Reachability: "unreachable" });
+    host.engine.when(
+      /^docker node inspect/,
+      times => times === 3 && host.node("me", { Role: "manager", Reachability: "reachable" }),
+    );
     host.node("other", { Role: "manager", Reachability: "reachable", Address: "127.0.0.10" });
     const outcome = await repair(host, { LISTED: "me:manager:down", WORKING_MANAGERS: "127.0.0.10:2377" });
     expect(outcome).toMatchObject({ code: 0, stdout: joinedAs("me") });

@@ -9,6 +9,7 @@ from typing import Literal
 from model.quorum import Quorum
 from model.swarm import Node
 from shared.engine import Json
+from shared.ports import GOSSIP_PORT, answers
 
 CONNECT_SECONDS = 2
 
@@ -33,6 +34,12 @@ def describe_members(nodes: Sequence[Node], quorum: Quorum) -> list[Json]:
         }
         for node, port in zip(nodes, ports)
     ]
+
+
+def may_return(node: Node) -> bool:
+    """Returns whether a node does not work, although its engine runs in a swarm. Such a node may only be
+    reconnecting, as after a failure of its network."""
+    return not node.works and bool(node.address) and answers(node.address, GOSSIP_PORT)
 
 
 def swarm_port_of(node: Node) -> PortState:

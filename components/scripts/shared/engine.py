@@ -14,8 +14,11 @@ LOOK_SECONDS, CHANGE_SECONDS = 30, 60
 # Messages of the engine if another writer, or an election, was in the way. Swarm objects are versioned: the
 # slower writer only has to look again.
 PASSING = (
-    "out of sequence|deadline exceeded|no leader|not have a leader|lost leader|proposal dropped|leadership"
+    "out of sequence|deadline exceeded|no leader|lost leader|proposal dropped|leadership"
 )
+# Replaces Docker's error, which guesses that too few managers are online. This manager may only be cut off.
+NO_LEADER = "this manager sees no leader"
+LEADER_ADVICE = "Run 'digitalocean-swarm status', which shows whether another manager has a leader, and what to do"
 
 # An object of the engine's API.
 Json = dict[str, Any]
@@ -50,7 +53,7 @@ def ask(
     except (OSError, ValueError, IndexError) as error:
         raise EngineError(0, f"the Docker engine did not answer: {error}") from error
     if not 200 <= status < 300:
-        raise EngineError(status, said["message"])
+        raise EngineError(status, NO_LEADER if "not have a leader" in said["message"] else said["message"])
     return said
 
 

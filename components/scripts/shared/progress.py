@@ -8,7 +8,7 @@ import time
 from collections.abc import Callable
 from typing import Any, NoReturn, Optional, TypeVar
 
-from shared.engine import EngineError
+from shared.engine import LEADER_ADVICE, NO_LEADER, EngineError
 
 T = TypeVar("T")
 # How long the engine and the managers may take to answer, to agree, or to elect a leader.
@@ -104,5 +104,7 @@ def retry(who: str, change: Callable[[], T]) -> T:
                 raise
             if time.monotonic() - start >= WAIT_SECONDS:
                 say(who, f"waited {WAIT_SECONDS} s for the managers to agree")
+                if str(error) == NO_LEADER:
+                    raise EngineError(error.status, f"{NO_LEADER}. {LEADER_ADVICE}") from error
                 raise
         time.sleep(0.1)

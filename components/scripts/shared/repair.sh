@@ -62,8 +62,14 @@ responds_or_has_failed() { engine_has_failed || engine_responds; }
 settles_as_member() {
   unlock_if_locked
   is_member && return
-  [[ $may_be_starting ]] || return 1
-  wait_until "$WAIT_SECONDS" "the engine to find its swarm" has_settled && is_member
+  if [[ $may_be_starting ]]; then
+    wait_until "$WAIT_SECONDS" "the engine to find its swarm" has_settled || true
+  fi
+  # A manager that returns can force an election, and that election may need several rounds.
+  if [[ $SWARM_MANAGER == true && " $LISTED" == *" $SWARM_NODE:manager:"* ]]; then
+    wait_until $((2 * WAIT_SECONDS)) "this manager to follow a leader" has_settled || true
+  fi
+  is_member
 }
 
 has_settled() {

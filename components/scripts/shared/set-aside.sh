@@ -31,7 +31,7 @@ set_state_aside() {
   stop_engine
   [[ ! -e $folder ]] || mv "$folder" "$kept" || fail "could not rename $folder, and Docker is stopped. Fix that error, then run 'pulumi up' again"
   restart_engine || put_back "$folder" "$kept"
-  [[ ! -e $kept ]] || say "note: $NODE has left its swarm, and keeps its volumes. Its former swarm folder is kept as $kept"
+  [[ ! -e $kept ]] || say "note: the host has left its swarm, and keeps its volumes. Its former swarm folder is kept as $kept"
 
   if [[ $ARE_FILES_SAVED ]]; then remove_task_containers; else keep_task_containers; fi
 }

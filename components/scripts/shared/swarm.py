@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from typing import Any, Optional
 from urllib.parse import quote
 
-from shared.engine import EngineError, Json, ask, look_at_engine
+from shared.engine import LEADER_ADVICE, NO_LEADER, EngineError, Json, ask, look_at_engine
 from shared.failed_engine import refuse_failed_engine
 from shared.progress import WAIT_SECONDS, fail, retry, wait_until
 
@@ -38,7 +38,7 @@ def look_at_swarm() -> Json:
     """Returns the swarm's own object, with its join tokens. A swarm without an ID has no leader."""
     swarm = ask("GET", "/swarm")
     if not swarm["ID"]:
-        raise EngineError(0, "no leader")
+        raise EngineError(0, NO_LEADER)
     return swarm
 
 
@@ -123,10 +123,7 @@ def why_no_manager(who: str) -> str:
             f"{HERE} is not a manager of the swarm (state: {state}{error and ', ' + error}). Run"
             " 'digitalocean-swarm status', which shows how to repair the node",
         )
-    return (
-        f"{HERE} sees no leader. Run 'digitalocean-swarm status', which shows whether the other managers"
-        " have a leader, and what to do"
-    )
+    return f"{HERE} sees no leader. {LEADER_ADVICE}"
 
 
 @contextmanager

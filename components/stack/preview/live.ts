@@ -103,7 +103,10 @@ async function releasesOn(login: Login): Promise<ReadonlyMap<string, LiveRelease
   } catch (error) {
     const isUnreachable = error instanceof RemoteError && (error.code ?? NO_CONNECTION) === NO_CONNECTION;
     const advice = isUnreachable && !login.proxy ? `. ${ALLOW_ACCESS}` : "";
-    const text = `could not ask the manager at ${login.host} what is live (${printable((error as Error).message)}), so this preview cannot tell whether a rollback holds`;
+    // Docker's own error guesses that too few managers are online, but this manager may only be cut off.
+    const { message } = error as Error;
+    const reason = message.includes("not have a leader") ? "that manager sees no leader" : printable(message);
+    const text = `could not ask the manager at ${login.host} what is live (${reason}), so this preview cannot tell whether a rollback holds`;
 
     // The job for a pull request has no access on purpose.
     void (process.env.GITHUB_EVENT_NAME?.startsWith("pull_request")

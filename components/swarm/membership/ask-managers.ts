@@ -13,8 +13,8 @@ import { type Login, NO_CONNECTION, RemoteError, RemoteProgram } from "../../ssh
 import { BOUNDS } from "../commands/script";
 import type { ListedNode } from "./members";
 
-/** members.py waits up to three times, and the engine needs up to 30 s to say that it has no leader. */
-const SURVEY_SECONDS = 3 * BOUNDS.WAIT_SECONDS + 90;
+/** members.py waits up to four times, and the engine needs up to 30 s to say that it has no leader. */
+const SURVEY_SECONDS = 4 * BOUNDS.WAIT_SECONDS + 90;
 const STATE_SECONDS = 60;
 const TOKEN_SECONDS = 15;
 /** How often the logins are tried while none succeeds. The same update may have opened the firewall a moment ago. */
@@ -60,14 +60,17 @@ export interface Failure {
  *
  * Managers disagree if somebody has made one of them a swarm of its own, which keeps the swarm's ID. So the report with
  * the most working managers counts. The first report in which most of the managers work ends the wait.
+ *
+ * @param isRepair - Whether the managers first wait for nodes that may return by themselves.
  */
 export async function surveySwarm(
   managers: readonly ManagerLogin[],
   clusterId: string,
+  isRepair = false,
 ): Promise<Survey | Failure[]> {
   const question = {
     command: `python3 -BIS -c ${quote(`${IMPORTER}\nimport members`)} swarm`,
-    stdin: `${packModules("members")}\n${JSON.stringify({ cluster: clusterId })}`,
+    stdin: `${packModules("members")}\n${JSON.stringify({ cluster: clusterId, is_repair: isRepair })}`,
     seconds: SURVEY_SECONDS,
     isDecisive: (survey: Survey) => hasMajority(survey, managers.length),
   };

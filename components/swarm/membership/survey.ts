@@ -59,11 +59,11 @@ async function takeSurvey(
   const report = await known(bootstrapped);
   if (pulumi.runtime.isDryRun() || !report) return pulumi.unknown;
 
-  const result = await surveySwarm(await hostsToAsk(context, report.hostname), report.clusterId);
-  if (!Array.isArray(result)) return result;
-
   const repeats = await Promise.all(context.args.nodes.map(node => mustJoinAgain(context, node)));
-  if (repeats.includes(true) && mayRepair(context.settings)) throw new UserError(noRepairError(result));
+  const isRepair = repeats.includes(true) && mayRepair(context.settings);
+  const result = await surveySwarm(await hostsToAsk(context, report.hostname), report.clusterId, isRepair);
+  if (!Array.isArray(result)) return result;
+  if (isRepair) throw new UserError(noRepairError(result));
 
   // The only manager may be replaced because it refuses logins. Its successor can still join.
   void log.warn(lastTokensWarning(result), context.parent);

@@ -54,7 +54,7 @@ const INJECTED: readonly Fault[] = [
     name: "the leader is cut off from all other nodes",
     meanwhile: "a worker leaves",
     inject: (world, first) => drop(world, first, CUT_OFF),
-    ends: /sees no leader|not have a leader|lost leader/,
+    ends: /sees no leader|lost leader/,
   },
   {
     name: "a fifth of all packets between the nodes is lost",
