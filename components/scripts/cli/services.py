@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from cli.dialog import COMMAND, Refusal, reply
-from shared.engine import EngineError, Json, ask, look_at_engine
+from shared.engine import NO_LEADER, EngineError, Json, ask, look_at_engine
 from shared.progress import retry
 from shared.service_labels import CALLER_LABEL, RUN_LABEL, UNAVAILABLE_LABEL
 
@@ -55,4 +55,4 @@ def on_a_manager() -> Iterator[None]:
     try:
         yield
     except EngineError as error:
-        raise Refusal("the swarm has no leader" if error.passes else str(error)) from error
+        raise Refusal(NO_LEADER if error.passes else str(error)) from error

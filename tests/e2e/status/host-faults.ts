@@ -99,13 +99,9 @@ const FAULTS = casesOf({
     says: [
       /Docker has failed on worker-0: panic: /,
       /shop_db cannot run without that node/,
-      /task database is damaged/,
+      /`swarm.reconcile`/,
     ],
-    async follow(cluster, problems) {
-      await deploymentQuotes(cluster.reconcile(), /worker-0: error: Docker has failed: panic: .*/);
-      await runAdvisedSsh(cluster, problems);
-      await cluster.deploy();
-    },
+    follow: cluster => cluster.reconcile(),
     undo: onNode("worker-0", `rm -f ${TASKS}; ${START_DOCKER}`),
   },
   "manager-password-reset": passwordReset("manager-0"),
@@ -188,8 +184,24 @@ const FAULTS = casesOf({
   },
   "engine-stopped": {
     inject: onNode("worker-1", "systemctl stop docker.socket docker.service"),
-    says: [/worker-1 has a Docker engine that does not respond/, /Run `systemctl restart docker`/],
-    follow: onNode("worker-1", "systemctl restart docker"),
+    says: [/Docker is not running on worker-1/, /`swarm.reconcile`/],
+    follow: cluster => cluster.reconcile(),
+  },
+  "broken-daemon-json-on-worker": {
+    inject: onNode(
+      "worker-1",
+      `cp ${DAEMON} ${DAEMON}.good && echo '{"debug": tru' >${DAEMON} && ! systemctl restart docker`,
+    ),
+    says: [/Docker has failed on worker-1: unable to configure/, /correct the configuration first/],
+    async follow(cluster) {
+      const { nodeId } = cluster.world.node("worker-1");
+      // A user who overlooks the first step loses nothing.
+      await deploymentQuotes(cluster.reconcile(), /so the node keeps its state: unable to configure .*/);
+      await onNode("worker-1", `mv ${DAEMON}.good ${DAEMON}`)(cluster);
+      await cluster.reconcile();
+      assert.equal(cluster.world.node("worker-1").nodeId, nodeId);
+    },
+    undo: onNode("worker-1", `mv ${DAEMON}.good ${DAEMON}; ${START_DOCKER}`),
   },
   "running-but-silent": {
     inject: onNode("worker-1", "ip link set eth0 down && ip link set eth1 down"),

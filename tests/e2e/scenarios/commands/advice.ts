@@ -44,8 +44,8 @@ export const ADVICE: readonly Scenario[] = [
       const [manager, worker] = [world.node("manager-0"), world.node("worker-0")];
 
       await must(world, worker, "systemctl stop docker.socket docker.service");
-      await advises(world, /engine that does not respond\.\s+Run `systemctl restart docker` on that node/);
-      await must(world, worker, "systemctl restart docker");
+      await advises(world, /Docker is not running on worker-0[^]*Set `swarm.reconcile`/);
+      await world.up(cluster({ reconcile: "stopped" }));
       await nothingIsLost(world);
 
       await world.onControl("docker service rm shop_idle");
@@ -54,14 +54,14 @@ export const ADVICE: readonly Scenario[] = [
         /shop_idle of the stack shop is gone\.\s+To create it again, give `stacks\.shop\.redeploy` another value/,
       );
       const again = { redeploy: "again" };
-      await world.up(cluster({}, again));
+      await world.up(cluster({ reconcile: "stopped" }, again));
 
       const anew = (address: string) =>
         `docker swarm leave --force && docker swarm init --advertise-addr ${address} >/dev/null`;
       await must(world, worker, anew(worker.privateAddress));
       await advises(
         world,
-        /worker-0 is in another swarm\.\s+If you need nothing from the other swarm, set `swarm.reconcile`/,
+        /worker-0 is in another swarm[^]*Set `swarm.reconcile`.* first save whatever you need from that swarm/,
       );
       await world.up(cluster({ reconcile: "first" }, again));
       await nothingIsLost(world);
