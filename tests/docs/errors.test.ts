@@ -15,7 +15,6 @@ const CLEAR = [
   "its node does not respond",
   "a line of the log is too long",
   "logRetention needs",
-  "no leader",
   "the address pool ",
   "has the node ID of",
   "has Docker ..., and dockerVersion asks for",

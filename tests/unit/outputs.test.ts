@@ -143,7 +143,11 @@ test("brief outputs take one line each, and give the commands and other stacks t
   const shown = Object.keys(brief).filter(name => !brief[name]?.secret);
   expect(shown.sort()).toEqual(["clusterId", "controlEndpoint", "sshPort", "sshUser", "stateFormat"]);
   const usesOf = async (outputs: Record<string, Out>) => [
-    readCluster(Object.fromEntries(Object.entries(outputs).map(([name, { value }]) => [name, value]))),
+    {
+      ...readCluster(Object.fromEntries(Object.entries(outputs).map(([name, { value }]) => [name, value]))),
+      // Brief outputs have no tokens. The commands then read the tokens from the component's outputs.
+      joinTokens: undefined,
+    },
     await lookInto((await consume(STACK, outputs)).access),
   ];
   expect(await usesOf(brief)).toEqual(await usesOf(everything));

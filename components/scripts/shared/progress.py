@@ -105,6 +105,6 @@ def retry(who: str, change: Callable[[], T]) -> T:
             if time.monotonic() - start >= WAIT_SECONDS:
                 say(who, f"waited {WAIT_SECONDS} s for the managers to agree")
                 if str(error) == NO_LEADER:
-                    raise EngineError(error.status, f"{NO_LEADER}. {LEADER_ADVICE}") from error
+                    raise EngineError(error.status, ". ".join([NO_LEADER, LEADER_ADVICE])) from error
                 raise
         time.sleep(0.1)

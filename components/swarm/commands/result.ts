@@ -42,6 +42,10 @@ export function idOf(command: local.Command | remote.Command): pulumi.Output<str
   return pulumi.unsecret(command.stdout).apply(() => command.id);
 }
 
+/** Like {@link resultIn}, for a Command that may have run no script. */
+export const findResult = (stdout: string | undefined, what: ResultKind): string | undefined =>
+  stdout?.match(RESULTS[what])?.at(-1);
+
 /**
  * Finds a script's result in a Command's stdout. The host's login shell may have printed other text too, because bash reads
  * ~/.bashrc for each command over SSH.
@@ -50,7 +54,7 @@ export function idOf(command: local.Command | remote.Command): pulumi.Output<str
  * @throws UserError if the result is missing. The message does not quote stdout, which may be secret.
  */
 export function resultIn(stdout: string | undefined, what: ResultKind, command: string): string {
-  const result = stdout?.match(RESULTS[what])?.at(-1);
+  const result = findResult(stdout, what);
   if (result === undefined)
     throw new UserError(
       `${command}: the host returned no ${what}. Something on the host, such as ~/.bashrc, aborts SSH commands or hides their output: fix that on the host, then run \`pulumi up --replace '**::${command}'\``,

@@ -6,7 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { known } from "../../common/run";
 import type { SwarmContext } from "../commands/context";
-import { idOf, relayWarnings, resultIn, resultOf, stdoutOf } from "../commands/result";
+import { findResult, idOf, relayWarnings, resultOf, stdoutOf } from "../commands/result";
 import { BOUNDS, input, type Inputs } from "../commands/script";
 import { rejoinTriggerOf } from "../released-states";
 import { digest } from "../updates/software";
@@ -27,12 +27,15 @@ export function storedTokens(context: SwarmContext, { firstTokens }: Initialised
   return firstTokens.apply(async first => {
     const { generations, rotation } = await context.last;
     const isSameSwarm = generations.includes(context.settings.generation);
-    return rotation?.stdout && isSameSwarm ? parseTokens(context, rotation.stdout) : first;
+    return (isSameSwarm ? tokensIn(rotation?.stdout) : undefined) ?? first;
   });
 }
 
-const parseTokens = ({ namePrefix }: SwarmContext, stdout: string): JoinTokens =>
-  JSON.parse(resultIn(stdout, "join tokens", `${namePrefix}-rotation`)) as JoinTokens;
+/** Returns the tokens in the output of the Command `rotation`, unless that Command has run no script. */
+function tokensIn(stdout: string | undefined): JoinTokens | undefined {
+  const json = findResult(stdout, "join tokens");
+  return json === undefined ? undefined : (JSON.parse(json) as JoinTokens);
+}
 
 /** The join tokens for the swarm's outputs, and the Command that has read them. */
 export interface CurrentTokens {
@@ -122,7 +125,7 @@ function tokensAfter(
   const { firstTokens, bootstrapped } = initialised;
   const tokens = pulumi.all([firstTokens, bootstrapped]).apply(async ([first, report]) => {
     const result = await known(stdoutOf(rotation).apply(stdout => ({ stdout })));
-    if (result) return result.stdout ? parseTokens(context, result.stdout) : first;
+    if (result) return tokensIn(result.stdout) ?? first;
 
     // Only a preview, or an update that has skipped the Command, gets here.
     const { caRotation, workerTokenRotation, managerTokenRotation } = context.settings;
