@@ -6,7 +6,7 @@ import { eachOf } from "../common/process";
 import type { Cluster } from "../pulumi/cluster";
 import type { Ssh } from "../remote/ssh";
 import type { HostView } from "./host";
-import { faultOf, listingOf, runsAsManager, viewOf, workingManagers } from "./membership";
+import { faultOf, runsAsManager, viewOf, workingManagers } from "./membership";
 import { type Inspected, inspected, type SwarmView } from "./swarm";
 
 /** Prints each of its arguments that the host reaches. */
@@ -28,8 +28,6 @@ export interface Target {
 export interface Probe {
   readonly reached: readonly Target[];
   readonly unreached: readonly Target[];
-  /** Whether a manager's swarm port accepts connections from its own host. */
-  readonly isOwnPortOpen: boolean;
 }
 
 type Hosts = ReadonlyMap<string, Inspected<HostView>>;
@@ -57,8 +55,7 @@ export async function probeNetwork(
     const targets = managers.filter(({ name }) => name !== node.name);
     if (targets.length === 0) return [];
 
-    const ownAddress = listingOf(node, swarm)?.address ?? "";
-    const addresses = [...targets.map(({ address }) => address), ownAddress].filter(Boolean);
+    const addresses = targets.map(({ address }) => address);
     const result = viewOf(await inspected(ssh.bash(node.name, SCRIPT, addresses, { seconds: SECONDS })));
     if (result?.code !== 0) return [];
 
@@ -66,7 +63,6 @@ export async function probeNetwork(
     const probe = {
       reached: targets.filter(({ address }) => isReached(address)),
       unreached: targets.filter(({ address }) => !isReached(address)),
-      isOwnPortOpen: ownAddress !== "" && isReached(ownAddress),
     };
     return [[node.name, probe] as const];
   });

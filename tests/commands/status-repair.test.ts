@@ -75,12 +75,7 @@ function withoutLeader(hosts: Hosts): ClusterView {
   };
 }
 
-function withProbe(
-  view: ClusterView,
-  name: string,
-  unreached: readonly string[],
-  isOwnPortOpen = false,
-): ClusterView {
+function withProbe(view: ClusterView, name: string, unreached: readonly string[]): ClusterView {
   const targets = MANAGERS.filter(manager => manager !== name).map(manager => ({
     name: manager,
     address: "a:2377",
@@ -88,7 +83,6 @@ function withProbe(
   const probe: Probe = {
     reached: targets.filter(target => !unreached.includes(target.name)),
     unreached: targets.filter(target => unreached.includes(target.name)),
-    isOwnPortOpen,
   };
   return { ...view, probes: new Map([[name, probe]]) };
 }
@@ -165,15 +159,18 @@ describe("the network", () => {
     ["silent", false, /cannot connect to manager-2 .*Check the network of manager-2:/],
     ["closed", true, /cannot connect to manager-2 .*Check the network of manager-2:/],
     ["closed", false, /swarm\.reconcile/],
-  ] as const)("a manager's port is %s for the others, and open on its host: %s", (port, isOpen, advice) => {
-    const nodes = NAMES.map(name => (name === "manager-2" ? listedAsDown(name) : engineNode(name)));
-    const members = membersOf(nodes).map(member => (member.works ? member : { ...member, port }));
-    const view = withLeader(["manager-2"], { "manager-2": LEADERLESS }, { members });
-    expect(said(withProbe(view, "manager-2", [], isOpen))).toEqual(one(advice));
-  });
+  ] as const)(
+    "a manager's port is %s for the others, and its engine runs as a manager: %s",
+    (port, runs, advice) => {
+      const nodes = NAMES.map(name => (name === "manager-2" ? listedAsDown(name) : engineNode(name)));
+      const members = membersOf(nodes).map(member => (member.works ? member : { ...member, port }));
+      const view = withLeader(["manager-2"], { "manager-2": runs ? LEADERLESS : LEFT }, { members });
+      expect(said(withProbe(view, "manager-2", []))).toEqual(one(advice));
+    },
+  );
 
   test("a manager whose network has just returned gets time to find its leader before the repair", () => {
-    const view = withProbe(withLeader(["manager-2"], { "manager-2": LEADERLESS }), "manager-2", [], true);
+    const view = withProbe(withLeader(["manager-2"], { "manager-2": LEADERLESS }), "manager-2", []);
     expect(said(view)).toEqual(one(new RegExp(`${AGAIN}\\. If the problem remains: ${REPAIR}`)));
   });
 

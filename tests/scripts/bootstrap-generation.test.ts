@@ -99,6 +99,9 @@ describe("a later generation, on a manager", () => {
       "manager-0: already in a swarm\nmanager-0: waited 1 s for the swarm to have a leader\nmanager-0: is now the swarm's only manager\n",
     );
     expect(host.engine.changes).toEqual([FORCED]);
+    expect(host.calls().join("\n")).toMatch(
+      /com\.docker\.stack\.namespace[^]*force-new-cluster[^]*restart docker/,
+    );
     expect(host.read("membership")).toBe("2\n");
   });
 

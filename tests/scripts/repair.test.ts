@@ -206,18 +206,18 @@ describe("a node that has not shown that it can return keeps its state", () => {
     ],
     [
       "a firewall drops the managers' connections",
-      async () => ({ PORT_FROM_MANAGER: "silent", ADVERTISE: await nobody() }),
-      /the other managers cannot connect to/,
+      () => ({ PORT_FROM_MANAGER: "silent" }),
+      /cannot connect to/,
     ],
     [
       "a firewall rejects the managers' connections",
-      async () => ({ PORT_FROM_MANAGER: "closed", ADVERTISE: (await listen()).address }),
-      /the other managers cannot connect to/,
+      () => ({ PORT_FROM_MANAGER: "closed" }),
+      /cannot connect to/,
     ],
     ["its clock is behind", () => ({ EARLIEST_TIME: 2 ** 40 }), /its clock differs/],
     ["its clock is ahead", () => ({ LATEST_TIME: 1 }), /its clock differs/],
   ])("if %s", async (_, facts, reason) => {
-    const host = hostWith({ state: "pending", nodeId: "me" });
+    const host = hostWith({ ...MANAGER, state: "pending" });
     const { code, stderr } = await repair(host, { ...down, ...(await facts()) });
     expect(code).toBe(1);
     expect(stderr).toMatch(reason);

@@ -1,6 +1,6 @@
 /** Explains the failed connections between a node and the managers. */
 import type { NodeOutput } from "../../../components/nodes/node";
-import { listingOf, runsAsManager } from "../../inspect/membership";
+import { isStarting, listingOf, runsAsManager } from "../../inspect/membership";
 import { fixFirst, onNode, STATUS_AGAIN } from "./advice";
 import type { Evidence } from "./evidence";
 
@@ -17,7 +17,7 @@ export interface NetworkFailure {
 /** Returns a failure if a node does not reach a manager, or if the managers do not reach a manager. */
 export function networkFailure(evidence: Evidence, node: NodeOutput): NetworkFailure | undefined {
   const { name } = node;
-  const { reached = [], unreached = [], isOwnPortOpen } = evidence.inspection.probes?.get(name) ?? {};
+  const { reached = [], unreached = [] } = evidence.inspection.probes?.get(name) ?? {};
 
   if (unreached[0]) {
     const managers = unreached.map(manager => manager.name);
@@ -42,10 +42,9 @@ export function networkFailure(evidence: Evidence, node: NodeOutput): NetworkFai
   }
 
   const { port, address = "" } = listingOf(node, evidence.swarm) ?? {};
-  // An engine that keeps failing opens its port only for moments.
-  const state = evidence.host(name)?.engine?.Swarm?.LocalNodeState;
-  const isListening = isOwnPortOpen && (state === "active" || state === "pending");
-  if (port === "silent" || (port === "closed" && isListening))
+  // `is_cut_off` in scripts/shared/repair.sh has the same rule.
+  const host = evidence.host(name);
+  if (port === "silent" || (port === "closed" && runsAsManager(host) && !isStarting(host)))
     return {
       what: `the other managers cannot connect to ${name} at ${address}`,
       todo: networkAdvice(evidence, [name], address),

@@ -199,8 +199,8 @@ class Paths:
             fix = (
                 f"Run `nft list ruleset` on {where}, and remove any rule that blocks {data_port}/udp,"
                 f" {GOSSIP_PORT}/tcp or {GOSSIP_PORT}/udp between the nodes. If no firewall blocks these"
-                " ports, run `systemctl restart docker` there, which rebuilds the networks and restarts"
-                " the node's containers"
+                " ports, restart Docker, which rebuilds the networks and restarts the node's containers:"
+                f" `digitalocean-swarm ssh {suspects[0]} 'systemctl restart docker'`"
             )
             managers = [node.name for node in self.swarm.nodes if node.is_manager]
             if len(managers) > 1 and set(managers) & set(suspects):

@@ -67,6 +67,7 @@ await_others() {
 # state at the next init.
 # https://github.com/moby/moby/issues/36852
 become_only_manager() {
+  local was_running=''
   ((GENERATION > 0)) ||
     fail "the swarm has no leader; see 'journalctl -u docker' on the host. If the other managers are permanently lost, raise swarm.generation by one"
   ! is_encrypted ||
@@ -77,8 +78,12 @@ become_only_manager() {
   else
     refuse_if_others_have_quorum
     await_others
+    save_before_restart
+    was_running=yes
   fi
   init --force-new-cluster
+  # An engine that was running keeps its old overlay networks, which may carry no packets to the nodes that rejoin.
+  [[ ! $was_running ]] || restart_engine || fail "the engine did not start again; see 'journalctl -u docker'"
   say "is now the swarm's only manager"
   wait_until "$WAIT_SECONDS" "the swarm to have a leader" has_leader || fail "the swarm has no leader; see 'journalctl -u docker' on the host"
 }

@@ -143,14 +143,10 @@ require_way_back() {
     refuse_repair "the disk of $root is full. Follow the advice of 'digitalocean-swarm status'"
 }
 
-# Succeeds if this manager's port responds better to the host itself than it has responded to another manager.
+# Succeeds if a firewall or the network keeps the other managers from this manager's port. A host whose Docker is down
+# refuses a connection, and does not drop it. An engine that runs as a manager has that port open, unless it is starting.
 is_cut_off() {
-  case $PORT_FROM_MANAGER in
-    silent) is_up "$ADVERTISE" ;;
-    # An engine that is starting, or that keeps failing, opens its port only for moments.
-    closed) [[ ! $may_be_starting && $SWARM_STATE =~ ^(active|pending)$ ]] && answers "$ADVERTISE" ;;
-    *) return 1 ;;
-  esac
+  [[ $PORT_FROM_MANAGER == silent || ($PORT_FROM_MANAGER == closed && $SWARM_MANAGER == true && ! $may_be_starting) ]]
 }
 
 refuse_repair() { fail "is not a working member of the swarm, and keeps its state, because $1. Then run 'pulumi up' again"; }
