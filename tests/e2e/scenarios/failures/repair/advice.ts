@@ -22,16 +22,20 @@ export interface Steps {
 const WORD = /(?:[\w@%+=:,./-]|'[^']*'|"'"|\\')+/g;
 const PLACEHOLDER = /^[A-Z]{2,}$/;
 const CONDITION = /^(\d\. )?(if|otherwise)\b/i;
+/** Such advice applies only once another problem is gone. */
+const POSTPONED = /first fix what is reported/i;
+/** These commands only show something, so they repair nothing. */
+const SHOWS = /\b(nft list|journalctl)\b/;
 const NODE = /\b(?:manager|worker)-\d+\b/;
 
 /** Matches each phrase that asks for a step. The last alternative is a command, which may be meant for a node. */
 const PHRASE = new RegExp(
   [
     "(?<reconcile>`swarm\\.reconcile` to another value)",
-    "(?<generation>`swarm\\.generation` by one)",
+    "(?<generation>`?swarm\\.generation`? by one)",
     "(?<wait>`digitalocean-swarm status` again)",
     "(?<deploy>(?:^|and |then )deploy\\b)",
-    "(?<alternative>\\bor (?:run )?)?(?<verb>\\brun )?`(?<line>[^`]+)`(?: on (?<place>that node|\\w+-\\d+))?",
+    "(?<alternative>\\bor (?:run )?)?(?<verb>\\brun )?`(?<line>[^`]+)`(?<place> there| on that node| on \\w+-\\d+)?",
   ].join("|"),
   "gi",
 );
@@ -53,6 +57,8 @@ export const problemsText = (problems: readonly PrintedProblem[]): string =>
 
 /** Returns the steps that a problem's advice asks for, in their order. */
 export function stepsOf(problem: PrintedProblem): Steps {
+  if (POSTPONED.test(problem.advice)) return { plain: [], conditional: [] };
+
   const sentences = problem.advice.match(/(?:\d\. )?(?:`[^`]*`|[^\s`]|(?<![.;]) )+/g) ?? [];
   const stepsIn = (sentence: string) =>
     [...sentence.matchAll(PHRASE)].flatMap(({ groups = {} }) => stepOf(groups, problem) ?? []);
@@ -75,14 +81,14 @@ function stepOf(
   if (kind) return { kind };
 
   const { line = "", alternative, verb, place } = phrase;
-  if (alternative) return undefined;
+  if (alternative !== undefined || SHOWS.test(line)) return undefined;
   if (line === "digitalocean-swarm status") return { kind: "wait" };
   if (/^(digitalocean-swarm|pulumi) /.test(line)) {
     const words = wordsOf(line);
     return words && { kind: "command", words };
   }
 
-  const node = place === "that node" ? subjectOf(problem) : place;
+  const node = place && (NODE.exec(place)?.[0] ?? subjectOf(problem));
   return verb && node ? { kind: "command", words: ["digitalocean-swarm", "ssh", node, line] } : undefined;
 }
 

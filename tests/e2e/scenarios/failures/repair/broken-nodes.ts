@@ -10,6 +10,7 @@ import { problemsText } from "./advice";
 import {
   hasCurrentTokens,
   isHealthy,
+  moveData,
   onNode,
   repair,
   START_DOCKER,
@@ -85,6 +86,8 @@ const rebuiltDroplet: Case = async cluster => {
   const { exitCode, all } = await startCommand(world, ["volumes", "import", "app_db"], { input: archive });
   assert.equal(exitCode, 0, all);
   await repair(cluster);
+  // The import may have chosen another node.
+  await moveData(world, "app_db", "manager-0");
 };
 
 /** https://github.com/moby/moby/issues/29180 */

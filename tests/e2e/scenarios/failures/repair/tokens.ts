@@ -9,8 +9,9 @@ import type { Cluster } from "../../../status/cluster";
 import { workers } from "../../cluster/configs";
 import { problemsText } from "./advice";
 import { DATA, hasCurrentTokens, isHealthy, moveData, onNode, repair } from "./cluster";
+import { followStatus, hasStep } from "./follow";
 import { nodesExcept, remember } from "./unchanged";
-import { deploy, raise, reconcile, run, status, statusSays, succeeds } from "./user";
+import { deploy, raise, reconcile, status, statusSays, succeeds } from "./user";
 
 const ROTATE_TOKENS = ["worker", "manager"]
   .map(role => `docker swarm join-token --rotate ${role} >/dev/null`)
@@ -74,8 +75,7 @@ const rotatedByRecovery: Case = async cluster => {
 
   await lose(world, "manager-1", "manager-2");
   await statusSays(cluster, ({ problems }) => assert.match(problemsText(problems), /swarm\.generation/));
-  await raise(cluster, "generation");
-  succeeds(await run(cluster, ["pulumi", "up", "--refresh"]));
+  assert.ok(hasStep(await followStatus(cluster), "generation"));
   await hasCurrentTokens(cluster);
 
   await scaleWorkers(cluster, 2);

@@ -23,6 +23,7 @@ export interface Report extends Ran {
 }
 
 const LONGEST_MS = 900_000;
+const SHOWN_LINES = 100;
 /** The commands that ask before they change the cluster. */
 const ASKS = /^(digitalocean-swarm (deploy|replace)|pulumi (up|refresh))\b/;
 
@@ -49,7 +50,7 @@ export async function run(cluster: Cluster, words: readonly string[]): Promise<R
   const { world } = cluster;
   say(`       $ ${words.join(" ")}`);
   const ran = await execute(cluster, words);
-  show(ran.output);
+  show(ran.output.split("\n").slice(-SHOWN_LINES).join("\n"));
 
   assert.ok(world.driver instanceof CliDriver);
   const passphrase = world.driver.place.env.PULUMI_CONFIG_PASSPHRASE ?? "";
