@@ -3,7 +3,7 @@ import { eachOf } from "../common/process";
 import { Manager } from "../remote/manager";
 import type { Request } from "../remote/requests";
 import { type Session, untrusted } from "../remote/session";
-import type { FilesView, OtherNode } from "./data";
+import type { OtherNode, WrittenFiles } from "./data";
 import { type Inspected, inspected, type SwarmProblem, type SwarmView } from "./swarm";
 
 const AT_A_TIME = 24;
@@ -19,22 +19,39 @@ export async function addContainerChecks(session: Session, swarm: SwarmView): Pr
   const { otherNodes = [] } = swarm;
   if (otherNodes.length === 0) return swarm;
 
-  const reports = await eachOf(
-    otherNodes,
-    AT_A_TIME,
-    async node => [node.id, await fetchContainerReport(session, node)] as const,
-  );
-  const checked = await requestWithTimeout<{ violations: SwarmProblem[]; files: FilesView }>(
+  const checked = await requestWithTimeout<{ violations: SwarmProblem[] } & WrittenFiles>(
     session,
-    { action: "check-tasks", reports: Object.fromEntries(reports) },
+    { action: "check-tasks", reports: await fetchContainerReports(session, otherNodes) },
     swarm.from,
   );
   if ("error" in checked) {
     const unchecked = [`ports and files outside volumes were not checked: ${checked.error}`];
     return { ...swarm, files: { warnings: [], unchecked } };
   }
-  const { violations, files } = checked.view;
-  return { ...swarm, violations: [...swarm.violations, ...violations], files };
+  const { violations, files, anonymous } = checked.view;
+  return { ...swarm, violations: [...swarm.violations, ...violations], files, anonymous };
+}
+
+/** Has all nodes scan their containers for files outside named volumes, as they do for `status`. */
+export async function findWrittenFiles(session: Session): Promise<WrittenFiles> {
+  const { otherNodes } = await Manager.request<{ otherNodes: OtherNode[] }>(session, {
+    action: "nodes-to-scan",
+  });
+  const reports = await fetchContainerReports(session, otherNodes);
+  return Manager.request(session, { action: "check-files", reports });
+}
+
+/** Returns the report of each node, by the node's ID. */
+async function fetchContainerReports(
+  session: Session,
+  nodes: readonly OtherNode[],
+): Promise<Record<string, string>> {
+  const reports = await eachOf(
+    nodes,
+    AT_A_TIME,
+    async node => [node.id, await fetchContainerReport(session, node)] as const,
+  );
+  return Object.fromEntries(reports);
 }
 
 /**

@@ -45,15 +45,6 @@ export interface CheckedService {
   /** The running and desired task counts. For a service that runs only once, `desired` excludes its completed tasks. */
   readonly running: number;
   readonly desired: number;
-  /**
-   * Whether the files in the service's anonymous volumes may be worth keeping. False for a one-off service, and for a
-   * service that is labelled as disposable.
-   */
-  readonly keepsFiles: boolean;
-  /** The paths in the service's containers where a named volume or a host path is mounted. */
-  readonly namedPaths: readonly string[];
-  /** The paths in the service's containers whose files need not be kept: tmpfs mounts, and what a label names. */
-  readonly disposablePaths: readonly string[];
 }
 
 /** The locations of a swarm's volumes and host paths, and its services, as reported by a manager. */
@@ -78,4 +69,24 @@ export interface FilesView {
   readonly warnings: readonly Problem[];
   /** What was not checked, and why. */
   readonly unchecked: readonly string[];
+}
+
+/** An anonymous volume in which a task's container has written files. Docker deletes the volume with that container. */
+export interface AnonymousVolume {
+  /** The name that Docker generated for the volume. */
+  readonly name: string;
+  readonly hostname: string;
+  readonly service: string;
+  /** The path at which the volume is mounted in the container. */
+  readonly path: string;
+  /** The ID of the container. */
+  readonly container: string;
+  /** Whether the volume's container is still running. */
+  readonly isCurrent: boolean;
+}
+
+/** The findings of components/scripts/cli/written_files.py. */
+export interface WrittenFiles {
+  readonly files: FilesView;
+  readonly anonymous: { readonly volumes: readonly AnonymousVolume[]; readonly problems: readonly Problem[] };
 }

@@ -11,7 +11,7 @@ import { Manager } from "../remote/manager";
 import { inSession, type Session } from "../remote/session";
 import type { Ssh } from "../remote/ssh";
 import { CONTROL } from "../remote/ssh-files";
-import type { DataView, FilesView, OtherNode } from "./data";
+import type { DataView, OtherNode, WrittenFiles } from "./data";
 import type { EngineNode, EngineService, EngineTask } from "./engine-objects";
 import type { Release } from "./releases";
 
@@ -80,15 +80,14 @@ export interface AssetProblem {
 }
 
 /** The state of the swarm, and the results of its checks. */
-export interface SwarmView extends ServiceList, JobList {
+export interface SwarmView extends ServiceList, JobList, Partial<WrittenFiles> {
   readonly clusterId: string;
   /** The facts from which `swarm.reconcile` decides whether to repair a node. */
   readonly members: readonly ListedNode[];
   /** The SHA-256 of each role's current join token. */
   readonly tokenHashes?: Partial<Record<Role, string>>;
   readonly data: DataView;
-  /** With `otherNodes`, containers.ts adds the files, and the violations of single tasks. */
-  readonly files?: FilesView;
+  /** If there are other nodes, containers.ts adds the written files, and the violations of single tasks. */
   readonly otherNodes?: readonly OtherNode[];
   /** The URLs of the services that should have a task. */
   readonly routes: readonly Route[];

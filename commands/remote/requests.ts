@@ -76,7 +76,8 @@ export type Request =
       readonly until: string;
       readonly sent: object;
     }
-  | { readonly action: "check-tasks"; readonly reports: Readonly<Record<string, string>> }
+  | { readonly action: "nodes-to-scan" }
+  | { readonly action: "check-tasks" | "check-files"; readonly reports: Readonly<Record<string, string>> }
   | { readonly action: "forget"; readonly name: string; readonly hostname: string };
 
 /** The module below components/scripts, and the function in it. */
@@ -93,6 +94,8 @@ export const HANDLERS: Readonly<Record<Request["action"], readonly [string, stri
   logs: ["cli.logs", "logs"],
   "kept-logs": ["cli.kept_logs", "kept_logs"],
   "check-tasks": ["cli.status", "check_tasks"],
+  "nodes-to-scan": ["cli.written_files", "list_nodes_to_scan"],
+  "check-files": ["cli.written_files", "check_files"],
   look: ["volumes.inspect", "inspect_data"],
   move: ["volumes.move", "move"],
   forget: ["volumes.move", "forget"],

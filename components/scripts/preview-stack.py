@@ -4,37 +4,39 @@ deploy-stack.py, also from a later version, and changes nothing in the stack."""
 import json
 import sys
 from collections.abc import Collection, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import fields, replace
+from functools import partial
 from typing import Optional
 
+from client.containers import running_containers
+from client.inspect import local_node_id
 from data.inventory import take_inventory
 from deploy.console import Console
+from deploy.inspect.losses import find_losses, replaced_services, shrinking_services
 from deploy.inspect.swarm import inspect_for_plan
 from deploy.model.facts import Facts, ImageConfig
 from deploy.model.request import Request
 from deploy.plan.health_checks import with_health_checks
 from deploy.plan.hold import hold_warnings
 from deploy.plan.operations import Plan
-from deploy.plan.outages import IF_REBUILT, outage_warnings, possible_outage_notes
+from deploy.plan.outages import outage_warnings, possible_outage_notes, services_named_by_open_ports
 from deploy.plan.planner import plan_deployment
 from deploy.plan.pre_start import unawaited_hook_notes
 from deploy.plan.readiness import with_readiness_checks
 from deploy.plan.rebuilds import uncertain_restarts
-from files.across_nodes import scan_nodes
-from files.advice import warnings_of
-from files.archives import ARCHIVES
-from files.scan import scan
-from files.scan_targets import ScanTarget, scan_targets_of
-from model.mounts import has_disposable_label
 from model.swarm import Swarm
-from nodes.listening import read_listening_services
+from nodes import NodeError
+from nodes.call import call_on_nodes
+from nodes.listening import open_ports_of, read_listening_services
+from nodes.observed import use_report
 from release.attempt import AttemptStore
 from release.history import read_releases
 from release.record import ReleaseRecord
 from shared.service_labels import IMAGE_CHECK_LABEL, NO_SHELL_LABEL
 
-# For a task to start, and again for its scan. The preview waits ten seconds for this script.
-SCAN_SECONDS = 3
+# For a task to start on another node, and again for its work. The preview waits ten seconds for this script.
+NODE_SECONDS = 3
 
 
 def planned_messages(who: str, request: Request) -> dict[str, list[str]]:
@@ -48,62 +50,55 @@ def planned_messages(who: str, request: Request) -> dict[str, list[str]]:
     plan = with_assumed_checks(request, swarm, plan_deployment(request, swarm, facts))
     uncertain = uncertain_restarts(request, swarm, facts, plan)
 
+    # Both calls may wait for a node, so they share their time.
+    with ThreadPoolExecutor() as pool:
+        ports = pool.submit(read_open_ports, swarm, services_named_by_open_ports(request, plan, swarm))
+        changed = [*replaced_services(plan), *shrinking_services(swarm, plan)]
+        losses = find_losses(swarm, plan, changed, NODE_SECONDS, start_seconds=NODE_SECONDS)
+    services = {
+        name: replace(service, open_ports=ports.result().get(name, ()))
+        for name, service in plan.services.items()
+    }
+    plan = replace(plan, services=services)
+
     return {
         "notes": [
             *unawaited_hook_notes(request, plan),
             *possible_outage_notes(request, plan, swarm, uncertain),
+            *losses.notes(),
         ],
-        "warnings": list(planned_warnings(request, swarm, live_release, plan, uncertain)),
+        "warnings": [
+            *rollback_warnings(request, live_release, plan),
+            *(warning.text for warning in plan.warnings if warning.is_in_preview),
+            *(warning.text for warning in outage_warnings(request, plan, swarm, uncertain, losses.services)),
+            *losses.warnings(uncertain),
+        ],
     }
 
 
-def planned_warnings(
-    request: Request,
-    swarm: Swarm,
-    live_release: Optional[ReleaseRecord],
-    plan: Plan,
-    uncertain: Collection[str],
-) -> Iterator[str]:
-    """Yields warnings about rollbacks, abandoned copies, outages and lost files. `uncertain` names the
-    services that restart only if their rebuilt image differs."""
+def rollback_warnings(request: Request, live_release: Optional[ReleaseRecord], plan: Plan) -> Iterator[str]:
+    """Yields warnings about a rollback that the deployment ends or keeps."""
+    if not live_release:
+        return
+
     # After a rollback, `hold` lists the services that are kept at their rolled-back versions.
     # The rollback ends if the running release keeps such versions, and the new plan keeps none.
-    if live_release and live_release.hold.versions and not plan.hold.services:
+    if live_release.hold.versions and not plan.hold.services:
         yield f"this release ends the rollback of {request.name} to release {live_release.summary.original}"
-    for warning in (
-        *(hold_warnings(request, live_release, plan.hold) if live_release else ()),
-        *(warning for warning in plan.warnings if warning.is_in_preview),
-        *outage_warnings(request, plan, swarm, uncertain),
-    ):
+    for warning in hold_warnings(request, live_release, plan.hold):
         yield warning.text
-    yield from dict.fromkeys(lost_file_warnings(swarm, plan, uncertain))
 
 
-def lost_file_warnings(swarm: Swarm, plan: Plan, uncertain: Collection[str]) -> Iterator[str]:
-    """Yields warnings about the files outside volumes in containers that the plan replaces or removes. Leaves
-    out the nodes that do not respond in time."""
-    new_specs = {
-        name: service.spec for name, service in plan.services.items() if service.action.changes_tasks
-    }
-    services = [swarm.services[name] for name in (*new_specs, *plan.removals) if name in swarm.services]
-
-    def without_handled_paths(target: ScanTarget) -> ScanTarget:
-        """Makes a scan ignore the paths that the deployment copies, or that the new spec declares
-        disposable."""
-        name = target.service
-        handled = [source.path for source in plan.sources_to_read if source.service == name]
-        if name in new_specs:
-            handled += ["/"] if has_disposable_label(new_specs[name].body) else new_specs[name].ignored_paths
-        return replace(target, ignored=[*target.ignored, *handled])
-
-    targets = [without_handled_paths(target) for target in scan_targets_of(swarm, services) if target.is_live]
-    scans = scan_nodes(targets, scan, SCAN_SECONDS, start_seconds=SCAN_SECONDS)
-    for target, what, fix in warnings_of(scans):
-        if target.service in new_specs:
-            condition = IF_REBUILT if target.service in uncertain else ""
-            yield f"{condition}this release drops files: {what}. {fix}"
-        else:
-            yield f"this release removes {target.service}, and saves its files outside volumes in {ARCHIVES}"
+def read_open_ports(swarm: Swarm, names: Collection[str]) -> dict[str, list[int]]:
+    """Returns the ports on which these services listen. If a node does not respond in time, a warning only
+    lacks the port's number."""
+    services = [swarm.services[name] for name in names if name in swarm.services]
+    node_ids = {task.node_id for service in services for task in service.tasks if task.is_running}
+    calls = {node_id: partial(running_containers) for node_id in node_ids - {local_node_id()}}
+    for node_id, containers in call_on_nodes(calls, NODE_SECONDS, NODE_SECONDS).items():
+        if not isinstance(containers, NodeError):
+            use_report(node_id, containers)
+    return open_ports_of(services)
 
 
 def with_assumed_checks(request: Request, swarm: Swarm, plan: Plan) -> Plan:

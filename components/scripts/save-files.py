@@ -3,6 +3,8 @@ containers of tasks when it stops or leaves its swarm.
 
 Arguments: the node's name, and `--drained` if rollout.py has just checked and drained the node. Otherwise no
 manager has said which paths the services ignore now, so no path is ignored.
+
+Exits with the status UNCHECKABLE if the files of this node can never be listed.
 """
 
 import sys
@@ -12,12 +14,15 @@ from files.advice import unchecked
 from files.archives import describe_archives, scan_and_save
 from files.node_update import ignored_before_drain, refusals
 from files.scan_targets import ScanTarget
+from model.visible_names import key_of
 from shared.engine import EngineError
 from shared.progress import fail, say
 from shared.service_labels import RUN_LABEL, STACK_LABEL
 
 SERVICE_LABEL = "com.docker.swarm.service.name"
 WITHOUT_FILES = ("created", "removing", "dead")
+# `save_files` in shared/lib.sh has the same number.
+UNCHECKABLE = 3
 
 
 def local_scan_targets(node: str, is_drained: bool) -> list[ScanTarget]:
@@ -26,18 +31,26 @@ def local_scan_targets(node: str, is_drained: bool) -> list[ScanTarget]:
     is_drained: whether the node was just drained. Only then is it known which paths a scan may ignore.
     """
     listed = list_containers(SERVICE_LABEL, with_stopped=True)
-    services = {
-        entry["Id"]: entry["Labels"][SERVICE_LABEL]
+    labels_by_container = {
+        entry["Id"]: entry["Labels"]
         for entry in sorted(listed, key=lambda entry: entry["Created"])
         if STACK_LABEL in entry["Labels"]
         and RUN_LABEL not in entry["Labels"]
         and entry["State"] not in WITHOUT_FILES
     }
 
-    ignored = {container: ignored_before_drain(container) if is_drained else [] for container in services}
     return [
-        ScanTarget(container, "", node, service, "", ignored[container], is_live=False, tasks_left=None)
-        for container, service in services.items()
+        ScanTarget(
+            container,
+            "",
+            node,
+            labels[SERVICE_LABEL],
+            key_of(labels[SERVICE_LABEL], labels[STACK_LABEL]),
+            ignored_before_drain(container) if is_drained else [],
+            is_live=False,
+            tasks_left=None,
+        )
+        for container, labels in labels_by_container.items()
     ]
 
 
@@ -50,6 +63,8 @@ def main(node: str, is_drained: bool) -> None:
         say(node, f"warning: {warning}")
     if errors := refusals(scans):
         fail(node, "\n".join([*errors, "The node takes no tasks until `pulumi up` succeeds."]))
+    if not all(scan.is_checkable for scan in scans):
+        sys.exit(UNCHECKABLE)
 
 
 try:

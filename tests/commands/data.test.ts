@@ -1,10 +1,9 @@
-import type { CheckedService, Copy } from "../../commands/inspect/data";
+import type { Copy } from "../../commands/inspect/data";
 import { withUnlistedDroplets } from "../../commands/pulumi/current-cluster";
 import type { StateResource } from "../../commands/pulumi/state";
-import { parseInventory } from "../../commands/remote/inventory";
 import { diagnose } from "../../commands/verbs/status/diagnose";
 import { buildReport, formatReport } from "../../commands/verbs/status/report";
-import { checked, CLUSTER, counted, engineNode, found, HOST, NOW, service } from "./fixtures";
+import { checked, CLUSTER, engineNode, found, HOST, NOW } from "./fixtures";
 
 const NODES = CLUSTER.nodes.map(({ name }) => engineNode(name));
 const ROWS: Copy = {
@@ -60,47 +59,20 @@ test("a node that is down is not to be replaced if it has data", () => {
   expect(findings[0]?.todo).toBe("Power on its droplet, because this node has data that no other node has");
 });
 
-const [CURRENT, EARLIER] = ["a".repeat(64), "b".repeat(64)];
+test("anonymous volumes with files are listed, and are a problem", () => {
+  const volume = { hostname: ROWS.hostname, service: "shop_db", path: "/state", container: "c0ffee" };
+  const volumes = [
+    { ...volume, name: "a".repeat(64), isCurrent: true },
+    { ...volume, name: "b".repeat(64), isCurrent: false },
+  ];
+  const problems = [{ about: "shop_db", what: "shop_db has files in an anonymous volume", todo: "Name it" }];
+  const report = buildReport(CLUSTER, found({ anonymous: { volumes, problems } }), NOW);
 
-/** Returns the report on a service that has files at /state in the anonymous volumes of containers with these states. */
-function withAnonymous(states: readonly string[], changes: Partial<CheckedService> = {}) {
-  const lines = states.map(
-    state => `anonymous\t${state === "running" ? CURRENT : EARLIER}\tc0ffee\t${state}\tshop_db\t/state`,
-  );
-  const db = service("shop_db");
-  const swarm = {
-    services: [{ ...db, Spec: { ...db.Spec, Labels: { "com.docker.stack.namespace": "shop" } } }],
-    data: checked({ services: [{ ...counted("shop_db", 1), ...changes }] }),
-  };
-  return buildReport(
-    CLUSTER,
-    found(swarm, { "web-0": { ...HOST, inventory: parseInventory(lines.join("\n")) } }),
-    NOW,
-  );
-}
-
-test("anonymous volumes with files are listed, and the one problem of their path has the line to add", () => {
-  const report = withAnonymous(["exited", "running", "created"]);
   expect(formatReport(report, NOW)).toMatch(
     /TASK\na{12} +web-0 +shop_db +\/state +current\nb{12} +web-0 +shop_db +\/state +earlier\n\n/,
   );
-  expect(report.findings.map(({ todo }) => todo)).toEqual([
-    expect.stringMatching(/add `- db-state:\/state`.*then copies .*export a{12} /),
-  ]);
+  expect(report).toMatchObject({ healthy: false, findings: problems, anonymous: volumes });
 });
-
-test("once the path has a volume, the advice is to save or remove what earlier tasks have left", () => {
-  expect(withAnonymous(["exited"], { namedPaths: ["/state"] }).findings.map(({ todo }) => todo)).toEqual([
-    expect.stringMatching(/export b{12} .*`docker rm --volumes c0ffee` on web-0/),
-  ]);
-});
-
-test.each([{ keepsFiles: false }, { disposablePaths: ["/state"] }])(
-  "the anonymous volumes of a service with %j do not matter",
-  changes => {
-    expect(withAnonymous(["running"], changes)).toMatchObject({ healthy: true, anonymous: [] });
-  },
-);
 
 test("a volume with a template is listed under the names that its host has", () => {
   const template = having({
@@ -108,11 +80,9 @@ test("a volume with a template is listed under the names that its host has", () 
     patterns: { shop_db: "^shop_db-\\d+$" },
   });
   const names = (volumes: string[]) =>
-    buildReport(
-      CLUSTER,
-      found(template, { "web-0": { ...HOST, inventory: { volumes, anonymous: [] } } }),
-      NOW,
-    ).data.map(({ name }) => name);
+    buildReport(CLUSTER, found(template, { "web-0": { ...HOST, inventory: { volumes } } }), NOW).data.map(
+      ({ name }) => name,
+    );
   expect(names(["shop_db-10", "other-1", "shop_db-2"])).toEqual(["shop_db-2", "shop_db-10"]);
   expect(names([])).toEqual(["{{.Service.Name}}-{{.Task.Slot}}"]);
 });

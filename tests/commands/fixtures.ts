@@ -91,9 +91,6 @@ export const counted = (name: string, running: number, desired = running): Check
   name,
   running,
   desired,
-  keepsFiles: true,
-  namedPaths: [],
-  disposablePaths: [],
 });
 
 export const HOST: HostView = {
@@ -106,7 +103,7 @@ export const HOST: HostView = {
   tasks: [],
   usage: new Map(),
   memory: { total: 4e9, free: 3e9 },
-  inventory: { volumes: [], anonymous: [] },
+  inventory: { volumes: [] },
   lacking: "",
   certificate: { from: new Date("2026-05-01T00:00:00Z"), to: new Date("2026-07-30T00:00:00Z") },
 };

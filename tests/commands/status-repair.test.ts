@@ -337,7 +337,7 @@ describe("the data of a node", () => {
   const withVolumes = (...volumes: string[]): HostView => ({
     ...LEFT,
     hasListedVolumes: true,
-    inventory: { volumes, anonymous: [] },
+    inventory: { volumes },
   });
   const removed = (name: string, host: HostView) =>
     withLeader(

@@ -3,9 +3,9 @@
 import pytest
 from cluster import Cluster, actions, request, service
 
+from deploy.inspect.anonymous_volumes import new_volume_warnings
 from deploy.model.facts import ImageConfig, Lookup
 from deploy.plan.health_checks import INITIALIZATION_PERIOD, with_health_checks
-from deploy.plan.image_volumes import image_volume_warnings
 from deploy.plan.operations import Action
 
 DIGEST = "sha256:1"
@@ -85,5 +85,5 @@ def test_the_advice_for_a_volume_of_the_image(image, target, keys, has_data, adv
         {"a": {**service(**keys), "volumes": [{"type": "volume", "source": "a", "target": target}]}}
     )
     plan = cluster.deploy(asked) if has_data else cluster.plan(asked)
-    warnings = image_volume_warnings(plan.services["shop_a"].spec, image, cluster.swarm)
+    warnings = new_volume_warnings(plan.services["shop_a"].spec, image, cluster.swarm)
     assert ["move" if "moved to" in notice.text else "add" for notice in warnings] == [advice] * bool(advice)

@@ -4,8 +4,8 @@ import pytest
 from cluster import Cluster, actions, request, said, service
 
 from checks.services import Rule, violations
+from deploy.inspect.anonymous_volumes import new_volume_warnings, specs_to_check
 from deploy.model.facts import ImageConfig, VolumeSearch
-from deploy.plan.image_volumes import image_volume_warnings, specs_to_check
 from deploy.plan.operations import Action
 from deploy.plan.summary import summarize
 from model.swarm import Availability
@@ -106,7 +106,7 @@ def test_a_service_without_replicas_leaves_no_data_label():
 )
 def test_only_a_mount_at_the_same_path_shadows_an_images_volume(path, is_covered):
     [spec] = specs_to_check(Cluster().plan(request({"db": service("rows")})))
-    assert (list(image_volume_warnings(spec, ImageConfig([path]), Cluster().swarm)) == []) == is_covered
+    assert (list(new_volume_warnings(spec, ImageConfig([path]), Cluster().swarm)) == []) == is_covered
 
 
 def test_an_update_that_cannot_place_all_replicas_is_refused():

@@ -19,7 +19,6 @@ from client.containers import Container
 from files.findings import FileFinding
 from files.kinds import Kind
 from files.scan import Scan
-from files.scan_targets import scan_targets_of
 from nodes.messages import encode
 
 SILENT = {"container": Container(True, sockets=[])}
@@ -31,7 +30,7 @@ def swarm(monkeypatch):
     """As n0 sees it. A server that has listened runs on n1."""
     cluster = Cluster()
     cluster.deploy(request({"web": service(on="n1")}))
-    for module in ("checks.tasks", "nodes.observed", "cli.status"):
+    for module in ("checks.tasks", "nodes.observed", "cli.written_files"):
         monkeypatch.setattr(f"{module}.local_node_id", lambda: "n0")
     monkeypatch.setattr("checks.tasks.read_listening_services", lambda: {"shop_web": []})
     monkeypatch.setattr("nodes.observed.reported", {})
@@ -65,9 +64,7 @@ def test_only_its_own_node_starts_or_ends_the_alert_for_a_server(swarm, monkeypa
 
 
 def test_status_calls_only_the_nodes_with_containers(swarm):
-    assert [node["id"] for node in other_nodes(swarm, scan_targets_of(swarm, swarm.services.values()))] == [
-        "n1"
-    ]
+    assert [node["id"] for node in other_nodes(swarm)] == ["n1"]
 
 
 def test_status_takes_only_the_findings_from_a_worker(swarm, capsys):

@@ -18,6 +18,21 @@ ROUTED = {"labels": {"traefik.http.routers.site.rule": "Host(`shop.example.com`)
 MIGRATES = {"pre_start": [{"command": ["migrate"]}]}
 
 
+def preview_on(cluster, asked, monkeypatch, capsys):
+    """Runs preview-stack.py for a request, and returns its messages."""
+    monkeypatch.setattr("data.inventory.take_inventory", Mock())
+    monkeypatch.setattr("deploy.inspect.swarm.inspect_for_plan", lambda *_: cluster.swarm)
+    monkeypatch.setattr("release.history.read_releases", lambda *_: [])
+    monkeypatch.setattr("release.attempt.AttemptStore", lambda *_: Mock(read=Attempt))
+    monkeypatch.setattr("client.inspect.local_node_id", lambda: "n0")
+    monkeypatch.setattr("sys.argv", ["preview-stack.py", "shop"])
+    monkeypatch.setattr("sys.stdin", io.StringIO(json.dumps(asdict(asked))))
+
+    capsys.readouterr()
+    runpy.run_path(str(Path(deploy.__file__).parents[1] / "preview-stack.py"))
+    return json.loads(capsys.readouterr().out)
+
+
 @pytest.fixture
 def preview(monkeypatch, capsys):
     """Returns a function that deploys one request, and runs preview-stack.py for the next request."""
@@ -25,18 +40,10 @@ def preview(monkeypatch, capsys):
     def run(first, second):
         cluster = Cluster(1)
         cluster.deploy(first, lookups={image: Lookup(f"sha256:{image[-3:]}") for image in first.built})
-        monkeypatch.setattr("data.inventory.take_inventory", Mock())
-        monkeypatch.setattr("deploy.inspect.swarm.inspect_for_plan", lambda *_: cluster.swarm)
-        monkeypatch.setattr("release.history.read_releases", lambda *_: [])
-        monkeypatch.setattr("release.attempt.AttemptStore", lambda *_: Mock(read=Attempt))
         monkeypatch.setattr("nodes.listening.read_listening_services", dict)
-        monkeypatch.setattr("files.across_nodes.scan_nodes", lambda *_, **__: {})
-        monkeypatch.setattr("files.advice.warnings_of", lambda _: [])
-        monkeypatch.setattr("sys.argv", ["preview-stack.py", "shop"])
-        monkeypatch.setattr("sys.stdin", io.StringIO(json.dumps(asdict(second))))
-
-        runpy.run_path(str(Path(deploy.__file__).parents[1] / "preview-stack.py"))
-        return json.loads(capsys.readouterr().out)
+        monkeypatch.setattr("nodes.listening.ports_of", lambda _: None)
+        monkeypatch.setattr("files.across_nodes.call_on_nodes", lambda *_: {})
+        return preview_on(cluster, second, monkeypatch, capsys)
 
     return run
 

@@ -263,9 +263,11 @@ def test_the_command_deploys_the_old_version_only_after_a_yes(monkeypatch, answe
     monkeypatch.setattr(command, "read_releases", lambda *_: shop.history)
     monkeypatch.setattr(command, "inspect_stack", lambda _: stack)
     monkeypatch.setattr(command, "check_images", lambda *_: ({}, []))
+    monkeypatch.setattr(command, "lost_file_warnings", lambda *_: ["drops files"])
     monkeypatch.setattr(command, "read_line", lambda: answer)
 
     command.confirm_and_run("shop", "me", Choices(), asks=False)
+    assert command.reply.call_args_list[0].args[0]["warnings"] == ["drops files"]
     plans = [call.args[1] for call in stack.run.call_args_list]
     assert [plan.services["shop_web"].spec.template.image for plan in plans] == images
 

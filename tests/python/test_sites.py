@@ -80,12 +80,14 @@ def checked(cluster, asked, has_health_check=False, **facts):
     return with_health_checks(plan, cluster.swarm, images)
 
 
-def warnings_of(key, listens=False, **changes):
+def warnings_of(key, listens=False, ports=(), **changes):
     cluster = Cluster()
     services = {"worker": service(), "nginx": FRONT, "web": built("uploads"), "db": service("rows")}
     cluster.deploy(chain(**services))
     services[key] = {**services[key], "image": "built:2" if key == "web" else "app:2", **changes}
-    plan = checked(cluster, chain(**services), listening={f"shop_{key}": listens})
+    plan = checked(
+        cluster, chain(**services), listening={f"shop_{key}": listens}, open_ports={f"shop_{key}": ports}
+    )
     return " ".join(notice.text for notice in outage_warnings(chain(**services), plan, cluster.swarm))
 
 
@@ -100,6 +102,14 @@ def test_an_outage_is_announced_with_the_safe_edits():
     assert "interrupts" in warnings_of("db")
     assert "start-first" not in warnings_of("db")
     assert "interrupts the requests to shop_worker" in warnings_of("worker", listens=True)
+
+
+@pytest.mark.parametrize(
+    ("ports", "named"),
+    [([3001], " on port 3001, "), ([80, 443], " on ports 80, 443, "), ([1, 2, 3, 4, 5], " 3 and 2 more, ")],
+)
+def test_an_outage_names_the_ports(ports, named):
+    assert named in warnings_of("worker", listens=True, ports=ports)
 
 
 @pytest.mark.parametrize(

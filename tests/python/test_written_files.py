@@ -1,12 +1,15 @@
 """What counts as a database or as uploads in a container's layers, and what is advised for it."""
 
 import os
+import runpy
 import sqlite3
 import subprocess
 import sys
 import tarfile
 import time
+from contextlib import nullcontext
 from dataclasses import replace
+from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
@@ -50,7 +53,7 @@ def found(tmp_path, monkeypatch):
         save(tmp_path / "upper", written)
         monkeypatch.setattr("files.scan.SECONDS", seconds)
         scans = scan([replace(SUBJECT, **fields)])
-        return [*(f"{what}. {fix}" for _, what, fix in warnings_of(scans)), *unchecked(scans)]
+        return [*(f"{what}. {fix}" for _, _, what, fix in warnings_of(scans)), *unchecked(scans)]
 
     return run
 
@@ -113,6 +116,21 @@ def test_only_a_recent_check_before_a_drain_tells_the_node_what_to_ignore(found,
     assert node_update.ignored_before_drain("c0ffee") == ["/"]
     os.utime(tmp_path / node_update.IGNORED, (0, 0))
     assert node_update.ignored_before_drain("c0ffee") == []
+
+
+@pytest.mark.usefixtures("found")
+@pytest.mark.parametrize("is_readable", [True, False])
+def test_the_exit_status_says_whether_the_files_of_a_node_could_be_listed(monkeypatch, is_readable):
+    labels = {"com.docker.swarm.service.name": "shop_web", "com.docker.stack.namespace": "shop"}
+    container = {"Id": "c0ffee", "Created": 1, "State": "exited", "Labels": labels}
+    monkeypatch.setattr("client.containers.list_containers", lambda *_, **__: [container])
+    monkeypatch.setattr("files.scan.is_deleted", lambda _: False)
+    monkeypatch.setattr("sys.argv", ["save-files.py", "web-0"])
+    if not is_readable:
+        del layers.ask()["GraphDriver"]
+
+    with nullcontext() if is_readable else pytest.raises(SystemExit, match=r"^3$"):
+        runpy.run_path(str(Path(layers.__file__).parents[1] / "save-files.py"))
 
 
 def test_a_download_that_fails_keeps_the_earlier_archive(tmp_path):

@@ -291,14 +291,19 @@ test("a manager that hangs does not delay the report", async () => {
 test("the manager gets the report or the error of each other node, and its result is shown", async () => {
   const otherNodes = ["web-0", "web-1"].map(name => ({ id: `id-of-${name}`, subjects: [], probes: [] }));
   const silent = { about: "shop_web", what: "it is silent", todo: "Restart it", containers: [], nodeId: "" };
-  const checked = { violations: [silent], files: { warnings: [], unchecked: ["web-1"] } };
+  const unnamed = { about: "shop_db", what: "it has an anonymous volume", todo: "Name it" };
+  const checked = {
+    violations: [silent],
+    files: { warnings: [], unchecked: ["web-1"] },
+    anonymous: { volumes: [], problems: [unnamed] },
+  };
   cluster({ status: { ...SWARM.status, otherNodes }, checked });
   fake.write("web-0/status", '{"report": "its report"}');
   rmSync(fake.at("web-1"), { recursive: true });
 
   const { findings, files } = await status();
   expect(readFileSync(fake.at("request"), "utf8")).toMatch(/web-0":"its report".*web-1":.*error.*No route/);
-  expect(findings.map(({ what }) => what)).toContain(silent.what);
+  expect(findings.map(({ what }) => what)).toEqual(expect.arrayContaining([silent.what, unnamed.what]));
   expect(files).toEqual(checked.files);
 
   rmSync(fake.at("control-endpoint/checked"));

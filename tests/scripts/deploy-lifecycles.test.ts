@@ -199,12 +199,13 @@ describe("a port goes to another service only after the swarm has released it", 
   });
 });
 
-test("an image's volume without a mount is warned of whenever a task is replaced", async () => {
+test("an image's volume without a mount is warned of, unless a running container already has that volume", async () => {
   const host = swarmWith();
   host.engine.objects.imageVolumes.db = ["/var/lib/db"];
   const warns = async (V: number) =>
     (await deploy(host, { services: { db: { image: "db:1", environment: { V } } } })).stderr.includes(
-      "add `- db-db:/var/lib/db` to the service's `volumes`",
+      "add `- db-db:/var/lib/db` to the `volumes` of db",
     );
+  // The fake engine's containers have no volumes.
   expect([await warns(1), await warns(1), await warns(2)]).toEqual([true, false, true]);
 });

@@ -9,7 +9,6 @@ import type { AccountView } from "./account-view";
 import { type Finding, fixFirst, restartDocker, WAIT } from "./advice";
 import { clockProblems } from "./clocks";
 import { consequencesOf, overlayProblems, withConsequences } from "./consequences";
-import { anonymousVolumeProblems } from "./data";
 import { Evidence } from "./evidence";
 import { diskProblems, hostProblems, refusalOf } from "./hosts";
 import { outdatedTokenNotes } from "./join-tokens";
@@ -176,7 +175,7 @@ function checkedProblems(evidence: Evidence, swarm: SwarmView, failures: readonl
       inspection,
     ),
     ...killedProcessProblems(swarm, inspection),
-    ...anonymousVolumeProblems(cluster, inspection),
+    ...(swarm.anonymous?.problems ?? []),
     ...missingStackProblems(cluster, swarm),
     ...(swarm.releases ?? []).flatMap(release =>
       partialRollbackProblems(release.stack, release).map(problem => ({ about: release.stack, ...problem })),

@@ -4,7 +4,7 @@ import type { Problem } from "../../../components/common/problem";
 import type { UrlStatus } from "../../../components/network/url-check";
 import type { NodeOutput } from "../../../components/nodes/node";
 import { bytesText, table } from "../../common/table";
-import type { Copy, FilesView } from "../../inspect/data";
+import type { AnonymousVolume, Copy, FilesView } from "../../inspect/data";
 import { lastBackupTime, liveTasks, percentUsed, span, stackOf, taskCounts } from "../../inspect/facts";
 import { COMMAND_REFUSED } from "../../inspect/host";
 import type { ClusterView } from "../../inspect/inspect";
@@ -12,11 +12,11 @@ import { type Release, releaseLines } from "../../inspect/releases";
 import type { JobStatus, Raft, SwarmView } from "../../inspect/swarm";
 import { totalUsage, type Usage } from "../../inspect/usage";
 import type { Cluster } from "../../pulumi/cluster";
-import { type AnonymousVolume, expandNameTemplates } from "../../remote/inventory";
+import { expandNameTemplates } from "../../remote/inventory";
 import { anonymousTable, dataTable } from "../volumes/list";
 import type { AccountView } from "./account-view";
 import { unexplainedUrls } from "./consequences";
-import { diskUsageOf, findAnonymousVolumes, inventoriesOf } from "./data";
+import { diskUsageOf, inventoriesOf } from "./data";
 import { diagnoseCluster } from "./diagnose";
 import type { PortStatus, ReachabilityProblem } from "./ports";
 import { urlProblems, urlTable } from "./urls";
@@ -65,7 +65,7 @@ export interface StatusReport {
   readonly urls: readonly UrlStatus[];
   /** The volumes and paths with data. `disk` is the usage of the file system that holds each, such as `12 %`. */
   readonly data: readonly (Copy & { readonly disk: string })[];
-  /** The anonymous volumes that belong to tasks and contain files. */
+  /** The anonymous volumes in which tasks have written files. */
   readonly anonymous: readonly AnonymousVolume[];
   /** Databases and uploads outside volumes. They do not affect `healthy`. */
   readonly files: FilesView;
@@ -119,7 +119,7 @@ export function buildReport(
       ...copy,
       disk: diskUsageOf(copy, nodes.find(({ nodeId }) => nodeId === copy.nodeId)?.name, inspection),
     })),
-    anonymous: findAnonymousVolumes(cluster, inspection),
+    anonymous: swarm?.anonymous?.volumes ?? [],
     files: swarm?.files ?? { warnings: [], unchecked: [] },
     placement: swarm?.placement ?? [],
     ...(swarm

@@ -1,15 +1,11 @@
 /** Lists the volumes and host paths in which a cluster's services store data, and the node that has each. */
 import { CommandFailed, eachOf, messageOf } from "../../common/process";
 import { bytesText, table } from "../../common/table";
-import type { Copy, DataView } from "../../inspect/data";
+import { findWrittenFiles } from "../../inspect/containers";
+import type { AnonymousVolume, Copy, DataView } from "../../inspect/data";
 import { type Cluster, hostsOf } from "../../pulumi/cluster";
 import { Disk } from "../../remote/disk";
-import {
-  type AnonymousVolume,
-  anonymousVolumes,
-  expandNameTemplates,
-  type Inventory,
-} from "../../remote/inventory";
+import { expandNameTemplates, type Inventories, type Inventory } from "../../remote/inventory";
 import { Manager } from "../../remote/manager";
 import type { Session } from "../../remote/session";
 
@@ -17,6 +13,7 @@ import type { Session } from "../../remote/session";
 const AT_A_TIME = 24;
 /** Matches the full name of an anonymous volume, or the shortened name that is printed in tables. */
 export const ANONYMOUS = /^[\da-f]{12,64}$/;
+const GENERATED_NAME = /^[\da-f]{64}$/;
 
 /** A volume or path with its size in bytes, or with the reason why the size is not known. */
 type Measured<Data> = Data & { readonly size: number | string };
@@ -38,7 +35,7 @@ export function inspectData(session: Session): Promise<DataView> {
 export async function listData(session: Session): Promise<DataList> {
   const [view, inventories] = await Promise.all([inspectData(session), fetchInventories(session)]);
   const copies = expandNameTemplates(view.copies, inventories);
-  const anonymous = anonymousVolumes(view, inventories);
+  const anonymous = await listAnonymous(session, inventories);
   const sizes = new Map<Copy | AnonymousVolume, number | string>();
   await eachOf([...inventories.keys()], AT_A_TIME, async hostname => {
     const dataOnHost = [...copies, ...anonymous].filter(data => data.hostname === hostname);
@@ -60,6 +57,19 @@ export async function listData(session: Session): Promise<DataList> {
 
   const { missed, notBackedUp } = view;
   return { copies: copies.map(measured), missed, notBackedUp, anonymous: anonymous.map(measured) };
+}
+
+/** Returns the anonymous volumes in which tasks have written files, and reports where the search was incomplete. */
+async function listAnonymous(
+  session: Session,
+  inventories: Inventories,
+): Promise<readonly AnonymousVolume[]> {
+  const names = [...inventories.values()].flatMap(({ volumes }) => volumes);
+  if (!names.some(name => GENERATED_NAME.test(name))) return [];
+
+  const { files, anonymous } = await findWrittenFiles(session);
+  for (const line of files.unchecked) session.report(`note: ${line}`);
+  return anonymous.volumes;
 }
 
 /** Returns the list of Docker volumes on each host that responds, keyed by hostname. */
@@ -92,7 +102,7 @@ export async function findAnonymous(
   const matches = [...(await fetchInventories(session, from ? [from] : undefined))].flatMap(
     ([hostname, { volumes }]) =>
       volumes
-        .filter(name => /^[\da-f]{64}$/.test(name) && name.startsWith(start))
+        .filter(name => GENERATED_NAME.test(name) && name.startsWith(start))
         .map(name => ({ name, hostname })),
   );
   if (matches.length > 1)

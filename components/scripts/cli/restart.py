@@ -55,7 +55,7 @@ def refuse_to_drop_files(swarm: Swarm, service: Service) -> None:
     targets = [target for target in scan_targets_of(swarm, [service]) if target.is_live]
     scans = scan_nodes(targets, scan_thoroughly)
     incomplete = [scan for scan in scans if scan.is_incomplete]
-    lines = [f"  {what}.\n    {fix}." for _, what, fix in warnings_of(scans)]
+    lines = [f"  {warning.what}.\n    {warning.fix}." for warning in warnings_of(scans)]
     if lines or incomplete:
         heading = f"{service.name} was not restarted, because it {'would' if lines else 'might'} lose files."
         how_to_force = (

@@ -27,7 +27,7 @@ from deploy.plan.describe import VARIABLE, values_of
 from deploy.plan.operations import Kind, Plan
 from images import store
 from model.swarm import Swarm
-from nodes.listening import observe_and_save_listening
+from nodes.listening import observe_and_save_listening, open_ports_of
 from nodes.observed import watch_nodes
 from release.attempt import AttemptStore
 from release.history import read_releases
@@ -109,6 +109,7 @@ def inspect_stack(stack: str, defaults: Optional[Settings] = None) -> LiveStack:
         **vars(AttemptStore(COMMAND, stack).read()),
         live=live,
         listening=observe_and_save_listening(COMMAND, swarm.services_of(stack).values()),
+        open_ports=open_ports_of(swarm.services_of(stack).values()),
     )
     request = Request(
         name=stack,

@@ -1,7 +1,7 @@
 """Reads the swarm once for the commands `status` and `topology`, and checks it. Changes nothing."""
 
 import hashlib
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict, replace
 from typing import Optional
@@ -17,28 +17,22 @@ from checks.tasks import probes_on, task_problems
 from checks.urls import served_ports, served_routes
 from checks.violation import Violation
 from cli.assets import asset_problems
-from cli.containers import NodeReport
 from cli.dialog import COMMAND, reply
 from cli.jobs import describe_jobs
 from cli.services import on_a_manager
+from cli.written_files import decode_reports, describe_files, nodes_to_scan
 from client.inspect import (
     inspect_networks,
     inspect_quorum,
     inspect_swarm,
     list_objects,
-    local_node_id,
     without_runs,
 )
 from client.parse import parse_swarm
 from client.state import State, find_config
 from client.timers import has_volume_backups, timer_of
 from data.inventory import Inventory
-from files.advice import unchecked, warnings_of
-from files.scan import Scan, scan, scans_of
-from files.scan_targets import ScanTarget, scan_targets_of
 from model.swarm import Swarm
-from nodes import NodeError
-from nodes.messages import result_in
 from nodes.observed import use_report
 from release.index import list_releases
 from shared.engine import Json
@@ -48,7 +42,7 @@ from volumes.inspect import describe_data
 
 
 def status(checks_assets: bool = False, node_ids: Optional[Mapping[str, str]] = None) -> None:
-    """Replies with the swarm's state and problems. If other nodes run containers of stacks, the checks of
+    """Replies with the swarm's state and problems. If other nodes have containers, the checks of
     tasks and files are left to `check_tasks`.
     checks_assets: whether to load the scripts and styles of each site.
     node_ids: the IDs of the nodes, by each of their addresses. Without them, the overlay is not tested."""
@@ -67,8 +61,7 @@ def status(checks_assets: bool = False, node_ids: Optional[Mapping[str, str]] = 
     backups = volume_backups(swarm)
     stacks = list(missing_stacks(swarm, expected_stacks(COMMAND))) if has_alerts() else []
     http_ports = State("", find_config(URLS_CONFIG)).value.get("http_ports", []) if has_alerts() else []
-    targets = scan_targets_of(swarm, swarm.services.values())
-    others = other_nodes(swarm, targets)
+    others = other_nodes(swarm)
     problems = [*check_swarm(swarm, quorum, backups), *([] if others else task_problems(swarm)), *stacks]
 
     releases = [release for release in list_releases(COMMAND) if release["live"]]
@@ -88,7 +81,7 @@ def status(checks_assets: bool = False, node_ids: Optional[Mapping[str, str]] = 
             "ports": [{**route.as_json, "isHttp": route.key in http_ports} for route in served_ports(swarm)],
             "tasks": [task for task in tasks if task["DesiredState"] == "running"],
             "data": describe_data(swarm, backups),
-            "files": describe_files([] if others else scan(scan_targets_on(local_node_id(), targets))),
+            **({} if others else describe_files(swarm, {})),
             "otherNodes": others,
             "routes": [route.as_json for route in served_routes(swarm)],
             "raft": {"voters": quorum.voters, "reachable": quorum.reachable, "mayFail": quorum.may_fail},
@@ -113,18 +106,12 @@ def token_hashes(settings: Json) -> dict[str, str]:
     }
 
 
-def other_nodes(swarm: Swarm, targets: Sequence[ScanTarget]) -> list[Json]:
-    """Returns the containers to scan and the probes to run on each other node that runs a stack. The CLI
+def other_nodes(swarm: Swarm) -> list[Json]:
+    """Returns the containers to scan and the probes to run on each other node that has containers. The CLI
     collects those nodes' reports, and passes them to `check_tasks`."""
-    used_node_ids = {target.node_id for target in targets}
     return [
-        {
-            "id": node.id,
-            "subjects": [asdict(target) for target in scan_targets_on(node.id, targets)],
-            "probes": [asdict(probe) for probe in probes_on(swarm, node.id)],
-        }
-        for node in swarm.nodes
-        if node.id in used_node_ids and node.is_ready and node.id != local_node_id()
+        {**node, "probes": [asdict(probe) for probe in probes_on(swarm, node["id"])]}
+        for node in nodes_to_scan(swarm)
     ]
 
 
@@ -132,37 +119,13 @@ def check_tasks(reports: Mapping[str, str]) -> None:
     """Replies with the problems of tasks and the unprotected files on all nodes.
     reports: the encoded `NodeReport` of each other node, by node ID."""
     swarm = inspect_swarm(COMMAND)
-    targets = scan_targets_of(swarm, swarm.services.values())
-    scans = scan(scan_targets_on(local_node_id(), targets))
-    statuses = {}
-    errors = []
-    for node in (node for node in swarm.nodes if node.id in reports):
-        try:
-            report: NodeReport = result_in(reports[node.id], NodeReport)
-            use_report(node.id, report.containers)
-            statuses[node.id] = report.statuses
-            scans += scans_of(scan_targets_on(node.id, targets), report.scans)
-        except NodeError as error:
-            name = node.name or node.hostname
-            errors.append(f"ports and files outside volumes were not checked on {name}: {error}")
+    decoded, errors = decode_reports(swarm, reports)
+    for node_id, report in decoded.items():
+        use_report(node_id, report.containers)
 
-    scans.sort(key=lambda result: targets.index(result.subject))
+    statuses = {node_id: report.statuses for node_id, report in decoded.items()}
     violations = list(map(describe_violation, task_problems(swarm, statuses)))
-    reply({"violations": violations, "files": describe_files(scans, errors)})
-
-
-def scan_targets_on(node_id: str, targets: Sequence[ScanTarget]) -> list[ScanTarget]:
-    return [target for target in targets if target.node_id == node_id]
-
-
-def describe_files(scans: Sequence[Scan], errors: Sequence[str] = ()) -> Json:
-    """Returns the warnings about unprotected files, and the messages about incomplete scans, for the CLI."""
-    return {
-        "warnings": [
-            {"about": target.service, "what": what, "todo": fix} for target, what, fix in warnings_of(scans)
-        ],
-        "unchecked": [*unchecked(scans), *errors],
-    }
+    reply({"violations": violations, **describe_files(swarm, decoded, errors)})
 
 
 def describe_violation(violation: Violation) -> Json:

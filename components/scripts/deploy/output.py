@@ -7,8 +7,9 @@ from client.timers import has_volume_backups, timer_of
 from deploy.apply.client import StackClient
 from deploy.apply.report import output_of, routes_output
 from deploy.deployment import Deployment
-from deploy.plan.image_volumes import image_volume_warnings, specs_to_check
-from deploy.plan.operations import Plan
+from deploy.inspect.anonymous_volumes import new_volume_warnings, specs_to_check
+from deploy.inspect.losses import find_losses, replaced_services
+from deploy.plan.operations import Action, Plan
 from deploy.plan.outages import outage_warnings
 from deploy.plan.pre_start import unawaited_hook_notes
 from deploy.plan.summary import summarize
@@ -60,16 +61,25 @@ def print_plan(client: StackClient, prepared: Prepared) -> None:
             f" ({facts.lookups[tag].error})"
         )
 
-    for warning in (*plan.warnings, *outage_warnings(client.request, plan, swarm)):
-        console.warn(warning.text)
+    # Nothing has changed yet. The check after the deployment says where a search was incomplete.
+    losses = find_losses(swarm, plan, replaced_services(plan))
+    outages = outage_warnings(client.request, plan, swarm, with_files=losses.services)
+    for text in (*(warning.text for warning in (*plan.warnings, *outages)), *losses.warnings()):
+        console.warn(text)
 
-    specs = specs_to_check(plan)
+    # More or fewer replicas of a running service bring no new kind of volume.
+    specs = [
+        spec
+        for spec in specs_to_check(plan)
+        if plan.services[spec.name].action is not Action.SCALE or not swarm.services[spec.name].is_running
+    ]
     for image in sorted({spec.template.image for spec in specs}):
         if error := images[image].error:
             console.warn(f"could not check whether {image} has a VOLUME that is not mounted: {error}")
 
     for spec in specs:
-        for warning in image_volume_warnings(spec, images[spec.template.image], swarm):
+        existing = losses.anonymous_paths(spec.name)
+        for warning in new_volume_warnings(spec, images[spec.template.image], swarm, existing):
             console.warn(warning.text)
 
 

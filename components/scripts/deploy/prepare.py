@@ -17,6 +17,7 @@ from deploy.apply.locks import DeploymentLock, SwarmLock, claim, claims_of_other
 from deploy.apply.readiness import add_readiness_checks
 from deploy.apply.recovery import find_templated
 from deploy.deployment import specs_of
+from deploy.inspect.anonymous_volumes import specs_to_check
 from deploy.inspect.backups import with_bucket_facts
 from deploy.inspect.images import look_up_tags, read_images, with_images_of_nodes
 from deploy.inspect.shadowed import read_shadowed_files
@@ -27,14 +28,13 @@ from deploy.model.facts import Facts, ImageConfig
 from deploy.model.request import Request
 from deploy.plan.external import volumes_to_search
 from deploy.plan.health_checks import with_health_checks
-from deploy.plan.image_volumes import specs_to_check
 from deploy.plan.operations import Plan
 from deploy.plan.planner import plan_deployment
 from deploy.plan.versions import tags_to_look_up
 from model.service import Service
 from model.spec import ServiceSpec
 from model.swarm import Swarm
-from nodes.listening import observe_and_save_listening
+from nodes.listening import observe_and_save_listening, open_ports_of
 from release.history import read_releases
 
 
@@ -91,6 +91,7 @@ def read_initial_facts(
         before_recovery=before_recovery,
         lookups=look_up_tags(tags_to_look_up(request, running), request.registries),
         listening=observe_and_save_listening(client.who, running.values()),
+        open_ports=open_ports_of(running.values()),
     )
 
 

@@ -18,9 +18,8 @@ def save_files_on(who: str, node_id: str) -> list[str]:
     """Archives the files that a node's containers have outside volumes. Returns the lines of an error if the
     node must not be drained."""
     swarm = inspect_swarm(who)
-    targets = [
-        target for target in scan_targets_of(swarm, swarm.services.values()) if target.node_id == node_id
-    ]
+    services = (service for service in swarm.services.values() if service.spec.stack)
+    targets = [target for target in scan_targets_of(swarm, services) if target.node_id == node_id]
     if not targets:
         return []
 

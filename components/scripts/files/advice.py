@@ -1,21 +1,31 @@
-"""Says what a scan has found, and how to keep it. Deployments, `status` and `restart` use the same words."""
+"""Says what a scan has found, and how to keep it. All commands use the same words."""
 
 import posixpath
 import shlex
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
+from typing import NamedTuple
 
 from files.findings import FileFinding
 from files.kinds import Kind
 from files.scan import Scan
 from files.scan_targets import ScanTarget
+from model.copy import ORIGINAL_ID
+from model.labels import pin_to_copy
 from model.mounts import contains_path
 from shared.service_labels import IGNORE_FILES_LABEL, MOVE_FILES_LABEL
 from shared.words import file_name, on_node, printable, slug, to_file
 
 
-def warnings_of(scans: Sequence[Scan]) -> Iterator[tuple[ScanTarget, str, str]]:
-    """Yields a container, a problem and its fix for each path at which a service has unprotected files.
+class FileWarning(NamedTuple):
+    target: ScanTarget
+    kind: Kind
+    what: str
+    fix: str
+
+
+def warnings_of(scans: Sequence[Scan]) -> Iterator[FileWarning]:
+    """Yields a warning for each path at which a service has unprotected files.
 
     Files are unprotected if they are outside named volumes. The containers of a service that have the same
     kind of files at the same path share one warning."""
@@ -26,18 +36,20 @@ def warnings_of(scans: Sequence[Scan]) -> Iterator[tuple[ScanTarget, str, str]]:
             places[target.service, target.is_live, finding.kind, finding.place].append((target, finding))
 
     for (service, is_live, kind, place), occurrences in places.items():
-        # The message about the stopped container names the volume too.
-        is_also_in_stopped_container = (service, False, kind, place) in places
-        if is_live and is_also_in_stopped_container:
-            continue
         target, finding = occurrences[0]
+        # In a stack, the message about the stopped container names the volume too.
+        is_also_in_stopped_container = (service, False, kind, place) in places
+        if is_live and is_also_in_stopped_container and target.is_in_stack:
+            continue
         targets = list({target.container: target for target, _ in occurrences}.values())
         description, fix = (
             running_container_warning(target, finding)
             if target.is_live
             else stopped_container_warning(targets, finding)
         )
-        yield target, printable(description), printable(fix)
+        if not target.is_in_stack:
+            fix = how_to_keep_without_stack(targets, finding)
+        yield FileWarning(target, kind, printable(description), printable(fix))
 
 
 def describe(finding: FileFinding) -> str:
@@ -63,12 +75,13 @@ def running_container_warning(target: ScanTarget, finding: FileFinding) -> tuple
 
 def how_to_ignore(finding: FileFinding) -> str:
     """Returns advice on how to silence the warning about these files with a label."""
-    condition = (
-        f"no file that is written in {finding.folder} matters"
-        if finding.is_merged
-        else "the files do not matter"
-    )
-    return f"If {condition}, add `{IGNORE_FILES_LABEL}: {finding.place}` to the service's `deploy.labels`"
+    if finding.is_merged:
+        return how_to_ignore_path(finding.place, f"no file that is written in {finding.folder} matters")
+    return how_to_ignore_path(finding.place)
+
+
+def how_to_ignore_path(path: str, condition: str = "the files do not matter") -> str:
+    return f"If {condition}, add `{IGNORE_FILES_LABEL}: {path}` to the service's `deploy.labels`"
 
 
 def how_to_keep(target: ScanTarget, finding: FileFinding) -> str:
@@ -105,9 +118,32 @@ def how_to_keep(target: ScanTarget, finding: FileFinding) -> str:
     )
 
 
+def how_to_keep_without_stack(targets: Sequence[ScanTarget], finding: FileFinding) -> str:
+    """Returns advice for an anonymous volume of a service that has no compose file."""
+    target = targets[0]
+    anonymous = slug(finding.volume[:12])
+    export = f"`digitalocean-swarm volumes export {anonymous} {to_file(f'{anonymous}.tar')}`"
+    if not target.is_live:
+        return f"To save the files, run {export}. {how_to_remove(targets)}"
+
+    volume = volume_key(target.service, finding.folder, is_anonymous=True)
+    mount = f"source={volume},target={finding.folder}"
+    keep = ["--constraint-add", pin_to_copy(volume, ORIGINAL_ID), "--mount-add", mount, target.service]
+    ignore = ["--label-add", f"{IGNORE_FILES_LABEL}={finding.folder}", target.service]
+    return (
+        f"To keep the files, run {export} and `digitalocean-swarm volumes import {volume} {target.node}"
+        f" <{anonymous}.tar`. Then run `docker service update {shlex.join(keep)}` on a manager. If the files"
+        f" do not matter, run `docker service update {shlex.join(ignore)}` on a manager"
+    )
+
+
+def how_to_remove(stopped: Sequence[ScanTarget]) -> str:
+    commands = (on_node(target.node, f"docker rm --volumes {target.container[:12]}") for target in stopped)
+    return f"To delete the files, run {' and '.join(f'`{command}`' for command in commands)}"
+
+
 def volume_key(key: str, folder: str, is_anonymous: bool = False) -> str:
-    """Proposes a volume name for a folder of the service `key`. An anonymous volume gets the name that the
-    other warnings about it propose."""
+    """Proposes a volume name for a folder of the service `key`."""
     return slug(f"{key}-{posixpath.basename(folder)}" if is_anonymous else key + folder)
 
 
@@ -130,37 +166,42 @@ def stopped_container_warning(targets: Sequence[ScanTarget], finding: FileFindin
     return (
         f"a stopped container of {newest.service} has {describe(finding)} that the"
         f" next container did not get. The files are deleted {when}",
-        f"To save the files, run {downloads}. {how_to_put_back(newest, finding, len(targets) > 1)}",
+        f"To save the files, run {downloads}. {how_to_put_back(targets, finding)}",
     )
 
 
-def how_to_put_back(target: ScanTarget, finding: FileFinding, has_others: bool) -> str:
-    """Returns advice on how to restore a stopped container's files into the running service.
+def how_to_put_back(targets: Sequence[ScanTarget], finding: FileFinding) -> str:
+    """Returns advice on how to restore the files of stopped containers, given newest first.
 
-    A database is imported into a new volume, and other files are unpacked in the running container. The
-    advice refers to the manual if the files need another folder, or if a database's folder already has a
-    volume.
-
-    has_others: whether further stopped containers have files in the same folder."""
+    Uploads are unpacked in the running container. A database must not be replaced while it is open, so it is
+    imported into a new volume, and so is an anonymous volume, which may contain a database. The advice refers
+    to the manual if the files need another folder, or if such files already have a volume."""
+    target = targets[0]
     folder = finding.folder
-    is_mounted = any(contains_path(path, folder) for path in target.mounted)
+    is_anonymous = finding.kind is Kind.ANONYMOUS
+    # A mount further up does not replace an anonymous volume.
+    is_mounted = any(
+        path == folder if is_anonymous else contains_path(path, folder) for path in target.mounted
+    )
     ignore = how_to_ignore(finding)
     if finding.must_move:
         return f"{how_to_keep(target, finding)}. docs/files.md shows how to put saved files back. {ignore}"
-    if finding.kind is Kind.DATABASE and is_mounted:
-        return f"docs/files.md shows how to put saved files back. {ignore}"
+    if finding.kind is not Kind.UPLOAD and is_mounted:
+        last_step = how_to_remove(targets) if is_anonymous else ignore
+        return f"docs/files.md shows how to put saved files back. {last_step}"
 
-    mount = add_mount(target.key, folder)
-    if finding.kind is Kind.DATABASE:
-        # A database must not be replaced while it is open.
-        volume = target.service.removesuffix(target.key) + volume_key(target.key, folder)
+    mount = add_mount(target.key, folder, is_anonymous)
+    if finding.kind is not Kind.UPLOAD:
+        data = "files" if is_anonymous else "database"
+        volume = target.service.removesuffix(target.key) + volume_key(target.key, folder, is_anonymous)
         send = on_node(target.node, shlex.join(["docker", "cp", f"{target.container[:12]}:{folder}/.", "-"]))
         return (
-            f"To keep the database, {mount}. To restore the stopped container's database instead of keeping"
-            f" the running container's database, run `{send} | digitalocean-swarm volumes import {volume}"
+            f"To keep the {data}, {mount}. To restore the stopped container's {data} instead of keeping"
+            f" the running container's {data}, run `{send} | digitalocean-swarm volumes import {volume}"
             f" {target.node}` before you deploy the new mount. {ignore}"
         )
 
+    has_others = len(targets) > 1
     unpack = shlex.join(["exec", target.service, "tar", "-xf", "-", "-C", posixpath.dirname(folder)])
     first = "" if is_mounted else f"{mount}, deploy the new mount, and "
     return (

@@ -33,6 +33,8 @@ class FileFinding:
     # How many findings were merged into this finding, and the first of their places.
     count: int = 1
     examples: tuple[str, ...] = ()
+    # The name that Docker has generated, if the folder is an anonymous volume.
+    volume: str = ""
 
     @property
     def is_merged(self) -> bool:

@@ -21,7 +21,7 @@ from files import FilesError, UnsupportedStorageError
 from model.mounts import ANONYMOUS, contains_path
 from shared.engine import ask
 
-# Lists a container's paths that were copied into volumes. commands/remote/scripts/inventory.sh reads it too.
+# Lists a container's paths that were copied into volumes.
 COPIED = "digitalocean-swarm-copied"
 # A cache of the folders of its layers.
 LAYERS = "digitalocean-swarm-layers"
@@ -47,6 +47,12 @@ class ContainerFiles:
     def created_at(self) -> float:
         return parse_time(self.details["Created"])
 
+    @cached_property
+    def started_at(self) -> float:
+        """When the container's process started. This is long ago if the container has never started."""
+        started = self.details["State"].get("StartedAt")
+        return parse_time(started) if started else 0
+
     @property
     def root(self) -> str:
         """The files as a running container sees them."""
@@ -55,10 +61,13 @@ class ContainerFiles:
     @property
     def anonymous_volumes(self) -> dict[str, str]:
         """The host folders of the writable anonymous volumes, by their paths in the container."""
+        # A service may mount a formerly anonymous volume by its name.
+        requested = self.details.get("HostConfig", {}).get("Mounts") or []
+        named = {mount.get("Source") for mount in requested}
         return {
             path: mount["Source"]
             for path, mount in self.mounts.items()
-            if mount["RW"] and ANONYMOUS.fullmatch(mount.get("Name", ""))
+            if mount["RW"] and ANONYMOUS.fullmatch(mount.get("Name", "")) and mount["Name"] not in named
         }
 
     @cached_property
@@ -146,9 +155,14 @@ class ContainerFiles:
     def is_changed(self, path: str, entry: "os.DirEntry[str]") -> bool:
         """Returns whether the container has written a file. A file of the image does not count if Docker has
         only copied it into a volume, or for a `chown`."""
-        is_newer_than_container = entry.stat(follow_symlinks=False).st_mtime >= self.created_at
+        status = entry.stat(follow_symlinks=False)
+        is_newer_than_container = status.st_mtime >= self.created_at
         if is_newer_than_container:
             return True
+        # Docker fills a volume before it starts the container. The layers may have such a file at another
+        # path, because the volume's path may be a link.
+        if status.st_ctime < self.started_at:
+            return False
         is_in_image = any(os.path.lexists(image_layer + path) for image_layer in self.layers[1:])
         return not is_in_image
 

@@ -1,13 +1,18 @@
-"""Searches containers for databases and uploads that no named volume protects."""
+"""Decides which files a container would lose if it were replaced. Every warning, refusal and archive of such
+files is based on this search.
+
+In the container's writable layer, databases and uploads count. In an anonymous volume, any file that the
+container has written counts. Unchanged files of the image never count, and neither do caches and logs.
+"""
 
 import os
 import subprocess
 import time
 from collections import deque
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
-from dataclasses import dataclass, field
-from itertools import islice
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field, replace
+from itertools import islice, zip_longest
 from posixpath import dirname
 
 from client.containers import NOT_FOUND, is_deleted
@@ -36,6 +41,8 @@ class Scan:
     error: str = ""
     # False if the node is down, or lacks Python or overlayfs.
     is_checkable: bool = True
+    # The paths of the container's anonymous volumes, with or without files.
+    anonymous_paths: Sequence[str] = ()
 
     @property
     def is_incomplete(self) -> bool:
@@ -44,12 +51,12 @@ class Scan:
 
 
 def scan(targets: Sequence[ScanTarget], is_thorough: bool = False) -> list[Scan]:
-    """Searches containers of this node for unprotected databases and uploads, within a time limit. The
+    """Searches containers of this node for unprotected files, within a time limit. The
     containers take turns, so that a container with many files does not use up all the time.
-    is_thorough: whether the containers are about to be deleted. Anonymous volumes are then searched too."""
+    is_thorough: whether the containers are about to be deleted. The time limit is then longer."""
     seconds = THOROUGH_SECONDS if is_thorough else SECONDS
     deadline = time.monotonic() + seconds
-    scanners = [Scanner(target, is_thorough) for target in targets]
+    scanners = [Scanner(target) for target in targets]
     # Running containers go first.
     pending = deque(sorted(scanners, key=lambda scanner: not scanner.result.subject.is_live))
     while pending and time.monotonic() < deadline:
@@ -70,7 +77,7 @@ def scans_of(targets: Sequence[ScanTarget], reported_scans: Sequence[Scan]) -> l
     is not trusted to describe the containers of other nodes."""
     by_container = {reported.subject.container: reported for reported in reported_scans}
     return [
-        Scan(target, reported.findings, reported.error, reported.is_checkable)
+        replace(reported, subject=target)
         for target in targets
         if (reported := by_container.get(target.container))
     ]
@@ -81,12 +88,10 @@ def scan_thoroughly(targets: Sequence[ScanTarget]) -> list[Scan]:
 
 
 class Scanner:
-    """Searches one container, one file for each item of `steps`."""
+    """Searches one container. Each of its `steps` reads a file of its layer and of each anonymous volume."""
 
-    def __init__(self, target: ScanTarget, is_thorough: bool) -> None:
-        """Prepares the search of one container. With `is_thorough`, anonymous volumes are searched too."""
+    def __init__(self, target: ScanTarget) -> None:
         self.result = Scan(target)
-        self.is_thorough = is_thorough
         self.databases: set[str] = set()
         # By folder: the time and the path of the newest file that may be an upload.
         self.uploads: dict[str, tuple[float, str]] = {}
@@ -95,39 +100,57 @@ class Scanner:
         self.steps = self.search()
 
     def search(self) -> Iterator[None]:
-        """Searches the container, and fills `result`. Yields once per file, so that the caller can pause.
+        """Searches the container, and fills `result`. Yields after each step, so that the caller can pause.
 
-        Looks for databases and uploads outside named volumes, except in system folders, ignored paths and
-        paths that were already copied to volumes. Errors are stored in `result`. A deleted container is not
-        an error."""
-        try:
-            self.files = ContainerFiles(self.result.subject.container)
-            self.skipped = {*SYSTEM_FOLDERS, *self.result.subject.skipped, *self.files.copied()}
+        Leaves out system folders, ignored paths and paths that were already copied to volumes."""
+        target = self.result.subject
+        with self.storing_errors():
+            self.files = ContainerFiles(target.container)
+            self.skipped = {*SYSTEM_FOLDERS, *target.skipped, *self.files.copied()}
             self.skipped |= {path + suffix for path in self.skipped for suffix in JOURNALS}
-            for folder in [*(self.files.anonymous_volumes if self.is_thorough else ()), "/"]:
-                if not any(contains_path(path, folder) for path in self.skipped):
-                    yield from self.search_folder(folder)
+            self.result.anonymous_paths = sorted(self.files.anonymous_volumes)
+
+            # The searches take turns, so that a large volume does not hide a database in the layer.
+            searches = [self.search_volume(folder) for folder in self.result.anonymous_paths]
+            if target.is_in_stack and "/" not in self.skipped:
+                searches.append(self.search_layer())
+            for _ in zip_longest(*searches):
+                yield
+        self.add_collected_findings()
+
+    @contextmanager
+    def storing_errors(self) -> Iterator[None]:
+        """Stores the error of a search in `result`. A deleted container is not an error."""
+        try:
+            yield
         except EngineError as error:
             # The swarm still lists a task whose container was pruned.
             self.result.error = "" if error.status == NOT_FOUND else str(error)
         except (FilesError, OSError, subprocess.SubprocessError) as error:
             self.result.error = "" if is_deleted(self.result.subject.container) else str(error)
             self.result.is_checkable = not isinstance(error, UnsupportedStorageError)
-        self.add_collected_findings()
 
-    def search_folder(self, folder: str) -> Iterator[None]:
-        """Searches the writable layer if `folder` is `/`, and otherwise the anonymous volume at `folder`. In
-        an anonymous volume, the first written file ends the search."""
-        for path, entry in self.files.written(folder, self.is_skipped):
-            yield
-            if not entry.is_file(follow_symlinks=False):
-                continue
-            with suppress(FileNotFoundError):
-                if folder == "/":
-                    self.read(path, entry)
-                elif self.files.is_changed(path, entry):
-                    self.result.findings.append(FileFinding(Kind.ANONYMOUS, path, folder))
-                    return
+    def search_layer(self) -> Iterator[None]:
+        with self.storing_errors():
+            for path, entry in self.files.written("/", self.is_skipped):
+                yield
+                if entry.is_file(follow_symlinks=False):
+                    with suppress(FileNotFoundError):
+                        self.read(path, entry)
+
+    def search_volume(self, folder: str) -> Iterator[None]:
+        """Searches the anonymous volume at `folder`. The first written file ends the search."""
+        if self.is_skipped(folder) or any(contains_path(path, folder) for path in self.skipped):
+            return
+
+        volume = self.files.mounts[folder]["Name"]
+        with self.storing_errors():
+            for path, entry in self.files.written(folder, self.is_skipped):
+                yield
+                with suppress(FileNotFoundError):
+                    if entry.is_file(follow_symlinks=False) and self.files.is_changed(path, entry):
+                        self.result.findings.append(FileFinding(Kind.ANONYMOUS, path, folder, volume=volume))
+                        return
 
     def is_skipped(self, path: str) -> bool:
         if path in self.skipped:

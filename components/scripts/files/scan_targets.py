@@ -18,7 +18,7 @@ class ScanTarget:
     node_id: str
     node: str
     service: str
-    # The service's name in its compose file.
+    # The service's name in its compose file. Empty for a service outside stacks.
     key: str
     # The paths whose files may be lost.
     ignored: Sequence[str]
@@ -28,6 +28,11 @@ class ScanTarget:
     # The paths at which the service has volumes now.
     mounted: Sequence[str] = ()
     keeps_files: bool = True
+
+    @property
+    def is_in_stack(self) -> bool:
+        """Whether the service has a compose file. Otherwise only its anonymous volumes are searched."""
+        return bool(self.key)
 
     @property
     def skipped(self) -> Sequence[str]:
@@ -40,15 +45,15 @@ def keeps_files(service: Service) -> bool:
 
 def scan_targets_of(swarm: Swarm, services: Iterable[Service]) -> list[ScanTarget]:
     """Returns the running and stopped containers of these services, to be searched for files outside volumes.
-    Each service's newest container comes first. Omits services outside stacks, runs of jobs, tasks that are
-    being removed, and tasks whose node has left the swarm."""
+    Each service's newest container comes first. Omits runs of jobs, tasks that are being removed, and tasks
+    whose node has left the swarm."""
     return [
         ScanTarget(
             task.container_id,
             node.id,
             node.name or node.hostname,
             service.name,
-            key_of(service.name, service.spec.stack),
+            key_of(service.name, service.spec.stack) if service.spec.stack else "",
             service.spec.ignored_paths,
             is_live=task.has_process and task.is_wanted,
             tasks_left=tasks_left(swarm, service, task),
@@ -56,7 +61,7 @@ def scan_targets_of(swarm: Swarm, services: Iterable[Service]) -> list[ScanTarge
             keeps_files=keeps_files(service),
         )
         for service in services
-        if service.spec.stack and not service.spec.is_run
+        if not service.spec.is_run
         for task in reversed(service.tasks)
         if task.has_container
         and task.desired_state is not State.REMOVE

@@ -5,7 +5,7 @@ a second update of the service, which overwrites the spec that Docker's own roll
 """
 
 import time
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from client.inspect import list_objects
@@ -81,6 +81,17 @@ def listening_by_task(service: Service) -> Mapping[str, bool]:
     """Returns whether each observed task listens, by its ID."""
     ports = {task.id: ports_of(task) for task in service.tasks if task.is_running and may_listen(service)}
     return {key: bool(task_ports) for key, task_ports in ports.items() if task_ports is not None}
+
+
+def open_ports_of(services: Iterable[Service]) -> dict[str, list[int]]:
+    """Returns the ports on which each service's tasks are seen listening, by the service's name."""
+    return {
+        service.name: sorted(
+            {port for task in service.tasks if task.is_running for port in ports_of(task) or ()}
+        )
+        for service in services
+        if may_listen(service)
+    }
 
 
 def update_listeners(

@@ -6,7 +6,6 @@ from checks.backups import BackupState, volume_backups
 from cli.dialog import COMMAND, reply
 from data.contents import read_origins, spare_copies
 from data.inventory import take_inventory
-from files.scan_targets import keeps_files
 from model import records
 from model.backups import global_data_without_backups
 from model.copy import CopyState
@@ -85,14 +84,5 @@ def describe_copy(swarm: Swarm, node: Node, name: str) -> Json:
 
 
 def describe_service(swarm: Swarm, service: Service) -> Json:
-    """Returns a service's task counts, and the paths in its containers that are mounted or disposable."""
-    spec = service.spec
     running, desired = task_counts(swarm, service)
-    return {
-        "name": spec.name,
-        "running": running,
-        "desired": desired,
-        "keepsFiles": keeps_files(service),
-        "namedPaths": [mount.path for mount in spec.template.mounts if mount.source],
-        "disposablePaths": spec.ignored_paths,
-    }
+    return {"name": service.name, "running": running, "desired": desired}

@@ -156,7 +156,7 @@ async function logReleaseChanges(
     warnings.map(printable).forEach(warn);
   } catch (error) {
     info(
-      `the manager cannot tell whether this release interrupts a service: ${printable((error as Error).message)}`,
+      `the manager cannot tell whether this release drops files or interrupts a service: ${printable((error as Error).message)}`,
     );
     if (hold) warn(hold);
   }

@@ -85,6 +85,25 @@ export class DirectStack {
     return result;
   }
 
+  /**
+   * Returns the notes and warnings that the manager adds to a preview, one on each line. Asks again while a busy node
+   * misses the preview's time limit.
+   */
+  public async preview(file: object): Promise<string> {
+    const line = `python3 -ES ~/${PLACE}/preview-stack.py ${this.name}`;
+    let text = "";
+    await this.world.eventually(180, "a complete preview", async () => {
+      const input = stackInput(this.name, this.placed(file));
+      const { code, stdout, stderr } = await ssh(this.world.target(), line, input, LONGEST_SECONDS);
+      assert.equal(code, 0, stderr);
+      const { notes, warnings } = JSON.parse(stdout) as Record<"notes" | "warnings", string[]>;
+      text = [...notes, ...warnings].join("\n");
+      this.world.report(`${text}\n`);
+      assert.doesNotMatch(text, /not all files outside volumes were checked|the requests to \S+[.,] /);
+    });
+    return text;
+  }
+
   /** Runs a deployment that must succeed, and returns its log. */
   public deploy(file: File, args?: object): Promise<string> {
     return this.run(0, file, args);

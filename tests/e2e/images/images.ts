@@ -60,6 +60,11 @@ const IMAGES = {
     packages: ["mariadb-server-core", "mariadb-client-core", "sqlite3"],
     entrypoint: "/usr/bin/env",
   },
+  redis: { packages: ["redis-server"], entrypoint: "/usr/bin/env" },
+  celery: {
+    packages: ["celery", "python3-redis", "python-is-python3", "tzdata"],
+    entrypoint: "/usr/bin/env",
+  },
   nginx: { packages: ["nginx"], files: "nginx", entrypoint: "/usr/sbin/nginx" },
   shop: { packages: ["python3", "python3-psycopg2"], files: "shop", entrypoint: "/shop.py" },
   registry: { packages: ["docker-registry"], files: "registry", entrypoint: "/entrypoint.sh" },

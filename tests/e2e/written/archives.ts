@@ -29,9 +29,10 @@ export async function regeneratedPages(stack: DirectStack): Promise<void> {
 
   await stack.deploy(file(1));
   const log = await stack.deploy(file(2));
-  assert.equal(log.match(/warning: .*uploads/g)?.length, 1, log);
+  const [before = "", after = ""] = log.split(": deploys ");
+  for (const part of [before, after]) assert.equal(part.match(/warning: .*uploads/g)?.length, 1, log);
   assert.doesNotMatch(log, /add `- /);
-  assert.equal(await savedPictures(log), 12);
+  assert.equal(await savedPictures(after), 12);
 
   const folder = advised(log, /ignore-files: (\S+)`/);
   assert.equal(folder, "/app/blog");

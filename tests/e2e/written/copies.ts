@@ -208,6 +208,7 @@ export async function anonymousVolume(stack: DirectStack): Promise<void> {
   await restart(0);
   await stack.exec("web", "echo mine >/notes/1");
   assert.match(await restart(2), /was not restarted[^]*anonymous volume[^]*- web-notes:\/notes/);
+  assert.match(await stack.preview(server()), /^this release drops files: .*anonymous volume/m);
   await stack.deploy(server({ ...MOUNT, labels: ["digitalocean-swarm.ignore-files=/bin"] }));
   await restart(0);
   assert.equal(await stack.exec("web", "cat /notes/1"), "mine");

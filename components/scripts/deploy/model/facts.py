@@ -65,5 +65,7 @@ class Facts(Attempt):
     bucket_error: str = ""
     # By name: whether a service listens on a port or has done so. Absent if that is unknown.
     listening: Mapping[str, bool] = field(default_factory=dict)
+    # By name: the ports on which a service's running tasks listen.
+    open_ports: Mapping[str, Sequence[int]] = field(default_factory=dict)
     # The files that new volumes would hide. Like `paths`, they are read after the first plan.
     shadowed: Sequence[ShadowedFiles] = ()

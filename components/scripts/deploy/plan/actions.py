@@ -79,6 +79,7 @@ def plan_service(
         was_failing=was_failing,
         is_unverified=draft.name in facts.unproven,
         has_listened=facts.listening.get(draft.name),
+        open_ports=facts.open_ports.get(draft.name, ()),
         is_built=sites.is_built(draft),
         role=sites.role_of(draft),
         behind=sites.behind(draft),

@@ -12,7 +12,7 @@ from typing import Optional
 from deploy.model.request import Request
 from deploy.plan.drafts import Draft
 from deploy.plan.operations import PlanWarning
-from model.mounts import DISPOSABLE_LABEL, contains_path, is_path
+from model.mounts import is_path
 from model.service import Service
 from model.spec import Mount, ServiceSpec
 from model.swarm import Node, Swarm
@@ -167,8 +167,7 @@ def renamed_stack_errors(
 
 
 def continuity_warnings(draft: Draft) -> Iterator[PlanWarning]:
-    """Warns about anonymous volumes, which each update empties, and about data that is now mounted at another
-    path in the container."""
+    """Warns about data that is now mounted at another path in the container."""
     spec = draft.spec
     at = f"services.{draft.key}"
     places = {(mount.name, mount.target, mount.subpath) for mount in spec.template.mounts}
@@ -181,13 +180,4 @@ def continuity_warnings(draft: Draft) -> Iterator[PlanWarning]:
             yield PlanWarning(
                 f"{at} no longer finds its files from {mount.name} at {mount.target}, because the mount has"
                 " changed. If the service still needs the files at that path, restore the earlier mount"
-            )
-
-    for mount in spec.template.mounts if spec.may_have_data else []:
-        is_ignored = any(contains_path(path, mount.path) for path in spec.ignored_paths)
-        if mount.kind == "volume" and not (mount.source or mount.is_read_only or is_ignored):
-            yield PlanWarning(
-                f"{at} has a volume without a name at {mount.target}. Each update empties that volume, so"
-                f" name the volume. If the data is a cache, give the service the label"
-                f" {DISPOSABLE_LABEL}=true"
             )

@@ -96,6 +96,8 @@ class ServicePlan:
     is_unverified: bool = False
     # Whether the service has listened on a port. None if that is unknown.
     has_listened: Optional[bool] = None
+    # The ports on which its running tasks were seen listening.
+    open_ports: Sequence[int] = ()
     is_built: bool = False
     role: Role = Role.OTHER
     # For a service that takes requests: the other servers that are known to belong to its site.

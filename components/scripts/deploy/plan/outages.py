@@ -13,6 +13,8 @@ from shared.service_labels import INGRESS_LABEL
 START_FIRST = {"Parallelism": 1, "Order": "start-first"}
 # commands/verbs/deploy/run-summary.ts ignores these words, so that `deploy` does not repeat the warning.
 IF_REBUILT = "if the rebuilt image differs, "
+# A service may publish a whole range of ports.
+MOST_PORTS = 3
 
 
 def with_update_order(spec: ServiceSpec, lifecycle: Lifecycle) -> ServiceSpec:
@@ -59,9 +61,9 @@ def exclusive_resources(spec: ServiceSpec) -> Iterator[tuple[str, str]]:
         yield "the service has `max_replicas_per_node`", "`start-first` needs a node that is below this limit"
 
 
-def servers_with_clients(plan: Plan) -> Iterator[tuple[ServicePlan, ServiceSpec]]:
-    """Yields each service that has clients, with the spec of the service that first receives their requests.
-    That is a proxy in front of the service, or the service itself."""
+def servers_with_clients(plan: Plan) -> Iterator[tuple[ServicePlan, ServicePlan]]:
+    """Yields each service that has clients, with the service that first receives their requests. That is a
+    proxy in front of the service, or the service itself."""
     entry_points = [
         service
         for service in plan.services.values()
@@ -70,20 +72,27 @@ def servers_with_clients(plan: Plan) -> Iterator[tuple[ServicePlan, ServiceSpec]
     ]
 
     for service in plan.services.values():
-        sites = [entry.spec for entry in entry_points if entry is service or service.name in entry.behind]
+        sites = [entry for entry in entry_points if entry is service or service.name in entry.behind]
         # Its clients may name it in their images, which are not searched.
         has_clients = service.has_listened and not service.spec.label(INGRESS_LABEL)
         if sites or has_clients:
-            yield service, sites[0] if sites else service.spec
+            yield service, sites[0] if sites else service
 
 
 def outage_warnings(
-    request: Request, plan: Plan, swarm: Swarm, uncertain: Collection[str] = ()
+    request: Request,
+    plan: Plan,
+    swarm: Swarm,
+    uncertain: Collection[str] = (),
+    with_files: Collection[str] = (),
 ) -> Iterator[PlanWarning]:
-    """Warns about each service whose update interrupts its clients. `uncertain` names the services that
-    restart only if their rebuilt image differs. A database among them gets a note instead."""
+    """Warns about each service whose update interrupts its clients.
+
+    uncertain: the services that restart only if their rebuilt image differs. A database among them gets a
+    note instead.
+    with_files: the services that have files outside named volumes."""
     for service, front in servers_with_clients(plan):
-        text = outage_of(request, service, front, swarm)
+        text = outage_of(request, service, front, swarm, has_files=service.name in with_files)
         if text and service.name not in uncertain:
             yield PlanWarning(text)
         elif text and service.role is not Role.DATABASE:
@@ -127,14 +136,36 @@ def has_rolling_update(spec: ServiceSpec, swarm: Swarm) -> bool:
     return bool(0 < spec.update_config.get("Parallelism", 1) < tasks)
 
 
-def site_of(front: ServiceSpec) -> str:
-    return next((f"https://{url}" for url in urls_of(front)), f"the requests to {front.name}")
+def site_of(front: ServicePlan) -> str:
+    """Names what the clients connect to: a URL, the published ports, or else the ports that are open."""
+    if url := next(iter(urls_of(front.spec)), ""):
+        return f"https://{url}"
+
+    ports = [port.name.removesuffix("/tcp") for port in front.spec.ports] or list(map(str, front.open_ports))
+    if not ports:
+        return f"the requests to {front.name}"
+
+    further = f" and {len(ports) - MOST_PORTS} more" if len(ports) > MOST_PORTS else ""
+    noun = "port" if len(ports) == 1 else "ports"
+    return f"the requests to {front.name} on {noun} {', '.join(ports[:MOST_PORTS])}{further}"
 
 
-def outage_of(request: Request, service: ServicePlan, front: ServiceSpec, swarm: Swarm) -> str:
+def services_named_by_open_ports(request: Request, plan: Plan, swarm: Swarm) -> set[str]:
+    """Returns the services whose `open_ports` a warning about an outage would name."""
+    return {
+        front.name
+        for service, front in servers_with_clients(plan)
+        if outage_of(request, service, front, swarm) and not (front.spec.ports or any(urls_of(front.spec)))
+    }
+
+
+def outage_of(
+    request: Request, service: ServicePlan, front: ServicePlan, swarm: Swarm, has_files: bool = False
+) -> str:
     """Returns a warning with advice if updating a service interrupts its clients, or else an empty string.
 
-    front: the service that first receives the clients' requests."""
+    front: the service that first receives the clients' requests.
+    has_files: whether the service has files outside named volumes."""
     spec = service.spec
     # `start-first` alone does not keep the old task until the new one responds.
     needs_setting = spec.starts_first and may_get_readiness_check(spec) and not request.readiness_check
@@ -143,7 +174,7 @@ def outage_of(request: Request, service: ServicePlan, front: ServiceSpec, swarm:
         return ""
 
     # A new application is warned of its later releases.
-    is_new = service.action is Action.CREATE and (spec is front or service.role is Role.APPLICATION)
+    is_new = service.action is Action.CREATE and (service is front or service.role is Role.APPLICATION)
     is_stopped = service.action is Action.RESTART and swarm.services[spec.name].is_running
     is_rolling = has_rolling_update(spec, swarm)
     if not (is_new or is_stopped) or (is_rolling and spec.waits_until_ready):
@@ -154,6 +185,9 @@ def outage_of(request: Request, service: ServicePlan, front: ServiceSpec, swarm:
     if service.role is Role.DATABASE:
         cause = "the service may be a database, whose old task must stop first"
         return "" if is_new else f"{outage}, because {cause}. {accept}"
+    if has_files:
+        # A second task would start without the files. A health check would make that order the default.
+        return f"{outage}. The service has files that a new task does not get, so give those files a volume"
 
     # Collect the causes of the interruption, and the edits of the compose file that would avoid it.
     resources = [] if is_rolling or spec.starts_first else list(exclusive_resources(spec))

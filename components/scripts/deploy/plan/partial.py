@@ -56,7 +56,9 @@ def plan_partial(
                 role=Role[record.role],
                 behind=frozenset(record.behind),
             )
-        services[name] = replace(planned, has_listened=facts.listening.get(name))
+        services[name] = replace(
+            planned, has_listened=facts.listening.get(name), open_ports=facts.open_ports.get(name, ())
+        )
 
     serving = (service.spec for service in services.values() if service.is_expected_to_serve)
     return Plan(

@@ -1,15 +1,15 @@
 """Warns of the databases and uploads that a deployment leaves outside volumes, or takes from a service."""
 
-from dataclasses import replace
-
 from client.inspect import local_node_id
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
-from deploy.plan.operations import Kind, Plan
+from deploy.inspect.losses import with_planned_labels
+from deploy.plan.operations import Action, Kind, Plan
 from deploy.plan.order import may_overlap_new_task
 from files.across_nodes import scan_nodes
 from files.advice import download, unchecked, warnings_of
 from files.archives import describe_archives, scan_and_save
+from files.kinds import Kind as FileKind
 from files.scan import Scan, scan
 from files.scan_targets import ScanTarget, scan_targets_of
 from model.service import Service
@@ -48,9 +48,8 @@ class WrittenFiles:
         targets = []
         for target in self.initial_targets:
             service = self.monitor.services.get(target.service)
-            new = self.plan.services.get(target.service)
             if service and self.loses_containers(service):
-                targets.append(replace(target, ignored=new.spec.ignored_paths) if new else target)
+                targets.append(with_planned_labels(target, self.plan))
 
         scans = scan_nodes(targets, scan_and_save, SAVE_SECONDS)
         refused = [
@@ -123,5 +122,9 @@ class WrittenFiles:
         unchanged = {name for name, service in self.plan.services.items() if not service.has_changed}
         for line in unchecked(result for result in scans if result.subject.service not in unchanged):
             self.console.say(f"note: {line}")
-        for _, what, fix in warnings_of(scans):
-            self.console.warn(f"{what}. {fix}")
+
+        # The plan has just warned of the anonymous volumes of new services.
+        created = {name for name, service in self.plan.services.items() if service.action is Action.CREATE}
+        for target, kind, what, fix in warnings_of(scans):
+            if not (kind is FileKind.ANONYMOUS and target.service in created):
+                self.console.warn(f"{what}. {fix}")

@@ -290,8 +290,8 @@ async function findsUnnamedVolumes(world: World): Promise<void> {
   assert.equal(await fileIn((await exported(world, former)).archive, "file"), "first");
 
   const said = await command(world, "status", 1);
-  const [, line = "", name = ""] =
-    /add `- (\S+)`.*volumes export (\w+) >\2\.tar/.exec(said) ?? assert.fail(said);
+  const [, line = ""] = /add `- (\S+)`/.exec(said) ?? assert.fail(said);
+  const [, name = ""] = /^(\w{12}) +\S+ +app_db +\/state +current$/m.exec(said) ?? assert.fail(said);
   assert.match(
     await command(world, `volumes export --stop ${name}`, 2),
     /would start again with an empty volume/,
@@ -303,7 +303,10 @@ async function findsUnnamedVolumes(world: World): Promise<void> {
     findings.map(({ about }) => about),
     ["app_db"],
   );
-  assert.match(findings[0]?.what ?? "", /^an earlier task of the service app_db has left files at \/state/);
+  assert.match(
+    findings[0]?.what ?? "",
+    /^a stopped container of app_db has files in an anonymous volume \(\/state\//,
+  );
   await world.onControl("docker service ls --quiet | xargs docker service rm");
 }
 

@@ -200,11 +200,12 @@ async function keepsRowsAsAdvised(stack: DirectStack, mounts: readonly string[])
   await addOrder(stack);
   assert.doesNotMatch(await stack.deploy(file(1, mounts)), UNMOUNTED);
   const log = await stack.deploy(file(2, mounts));
-  assert.match(log.slice(0, log.indexOf(": deploys ")), UNMOUNTED);
+  assert.match(log.slice(0, log.indexOf(": deploys ")), /this release drops files: .*anonymous volume/);
+  assert.doesNotMatch(log, UNMOUNTED);
   assert.equal(await sql(stack, "SELECT to_regclass('orders')"), "");
 
-  const fixed = [...mounts, advised(log, /add `- (\S+:\/var\/lib\/postgresql)` to the service's `volumes`/)];
-  assert.doesNotMatch(await stack.deploy(file(2, fixed)), UNMOUNTED);
+  const fixed = [...mounts, advised(log, /add `- (\S+:\/var\/lib\/postgresql)` to the `volumes` of db/)];
+  assert.doesNotMatch(await stack.deploy(file(2, fixed)), /its image has a volume|drops files/);
   await addOrder(stack);
   await stack.deploy(file(3, fixed));
   assert.equal(await orders(stack), "book");

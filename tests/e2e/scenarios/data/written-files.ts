@@ -6,6 +6,7 @@ import { DirectStack, onWorker, sideBySide } from "../../clients/direct-stack";
 import { say } from "../../runner/make-world";
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
+import * as anonymous from "../../written/anonymous";
 import * as archives from "../../written/archives";
 import * as copies from "../../written/copies";
 import { buildNotes, Notes } from "../../written/notes";
@@ -31,6 +32,10 @@ export const ON_ANY_NODE = {
   uploads: copies.uploadsPutBack,
   database: copies.databasePutBack,
   anonymous: copies.anonymousVolume,
+  redis: anonymous.redisWithoutVolume,
+  emptied: anonymous.emptiedRedis,
+  unused: anonymous.nothingToLose,
+  "by-hand": anonymous.serviceWithoutStack,
   stopping: copies.writtenWhileStopping,
   unwritten: copies.unwrittenVolumes,
   regenerated: archives.regeneratedPages,

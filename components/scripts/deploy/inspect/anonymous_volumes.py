@@ -1,16 +1,21 @@
-"""Warns about VOLUME paths of an image that the service does not mount. In a swarm each new task gets an
-empty volume there, whereas Docker Compose would keep the files."""
+"""Warns when a service first gets an anonymous volume, from its image's VOLUME or from its compose file. In a
+swarm each new task gets an empty volume, whereas Docker Compose would keep the files.
+
+Once the volume exists, files/scan.py decides whether it has files to lose.
+"""
 
 import posixpath
-import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from deploy.model.facts import ImageConfig
 from deploy.plan.operations import Action, Plan, PlanWarning
-from model.mounts import DISPOSABLE_LABEL, contains_path, is_disposable, is_inside
+from files.advice import add_mount, how_to_ignore_path
+from files.kinds import is_expendable
+from model.mounts import contains_path, has_disposable_label, is_inside
 from model.service import Lifecycle
 from model.spec import ServiceSpec
 from model.swarm import Swarm
+from model.visible_names import key_of
 
 
 def specs_to_check(plan: Plan) -> Sequence[ServiceSpec]:
@@ -22,23 +27,36 @@ def specs_to_check(plan: Plan) -> Sequence[ServiceSpec]:
         if service.action in (Action.CREATE, Action.RESTART, Action.SCALE)
         and service.lifecycle is not Lifecycle.ONE_OFF
         and service.spec.replicas > 0
-        and not is_disposable(service.spec.body)
-        and not is_disposable(service.spec.template.container)
+        and not has_disposable_label(service.spec.body)
     ]
 
 
-def image_volume_warnings(spec: ServiceSpec, image: ImageConfig, swarm: Swarm) -> Iterator[PlanWarning]:
-    """Yields a warning for each VOLUME path of the image that may get data, and has no mount."""
-    key = spec.name.removeprefix(f"{spec.stack}_")
+def new_volume_warnings(
+    spec: ServiceSpec, image: ImageConfig, swarm: Swarm, existing: Collection[str] = ()
+) -> Iterator[PlanWarning]:
+    """Yields a warning for each new anonymous volume that may get data.
+
+    existing: the paths at which the running containers have anonymous volumes."""
+    key = key_of(spec.name, spec.stack)
     mounts = {mount.path: mount for mount in spec.template.mounts}
-    for path in sorted({posixpath.normpath(path) for path in image.paths} - mounts.keys()):
+    of_image = {posixpath.normpath(path) for path in image.paths} - mounts.keys()
+    of_file = {path for path, mount in mounts.items() if mount.kind == "volume" and not mount.source}
+
+    for path in sorted({*of_image, *of_file}.difference(existing)):
         below = {target: mount for target, mount in sorted(mounts.items()) if is_inside(target, path)}
-        if stays_empty(path, below, spec, image) or any(
-            contains_path(other, path) for other in spec.ignored_paths
-        ):
+        is_ignored = any(contains_path(other, path) for other in spec.ignored_paths)
+        if is_ignored or is_expendable(posixpath.basename(path)) or stays_empty(path, below, spec, image):
             continue
 
-        volume = re.sub(r"[^\w.-]", "-", f"{key}-{posixpath.basename(path)}")
+        ignore = how_to_ignore_path(path)
+        if path in of_file:
+            if not mounts[path].is_read_only:
+                yield PlanWarning(
+                    f"services.{key} has a volume without a name at {path}. Each update empties that volume,"
+                    f" so name the volume. {ignore}"
+                )
+            continue
+
         # A program would not find the files of a mount that has moved.
         empty = [target for target, mount in below.items() if mount.name and not swarm.has_data(mount.name)]
         instead = (
@@ -48,11 +66,8 @@ def image_volume_warnings(spec: ServiceSpec, image: ImageConfig, swarm: Swarm) -
         )
         yield PlanWarning(
             f"services.{key}: its image has a volume at {path} that the service does not mount, so each new"
-            f" task starts with an empty volume. To keep the data at that path, add `- {volume}:{path}` to"
-            f" the service's `volumes`, and `{volume}:` to the top-level `volumes`."
-            " `digitalocean-swarm volumes` lists the"
-            " data of earlier tasks. If that data does not matter, mount a tmpfs at the path, or give the"
-            f" service the label {DISPOSABLE_LABEL}=true{instead}"
+            f" task starts with an empty volume. To keep the files, {add_mount(key, path, is_anonymous=True)}"
+            f"{instead}. {ignore}"
         )
 
 
