@@ -64,7 +64,8 @@ require_drained() {
 # Saves the files of the stopped containers, before the first restart of the engine deletes them.
 ARE_FILES_SAVED=
 save_files_once() {
-  [[ $ARE_FILES_SAVED ]] || save_files --drained
+  # A host whose files can never be checked must still get updates.
+  [[ $ARE_FILES_SAVED ]] || save_files --drained || true
   ARE_FILES_SAVED=true
 }
 

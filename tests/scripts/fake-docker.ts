@@ -36,7 +36,7 @@ export function docker(engine: FakeEngine, args: readonly string[], input: strin
   }
   if (line === "node ls --filter role=manager --quiet") return lines(managers(engine).map(({ ID }) => ID));
   if (line === "ps --quiet --filter label=com.docker.swarm.task.id") return lines(engine.containers);
-  if (line === "ps --all --quiet --filter label=com.docker.swarm.task.id")
+  if (/^ps --all --quiet --filter label=com\.docker\.(swarm\.task\.id|stack\.namespace)$/.test(line))
     return lines(engine.taskContainers);
   if (line.startsWith("rm --force")) {
     engine.changed(line);

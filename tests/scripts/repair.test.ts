@@ -39,6 +39,10 @@ const restartsOf = (host: FakeHost) => host.calls().filter(call => call === REST
 const justStarted = (host: FakeHost) => host.write("out-ps", "   1\n");
 const keptFolders = (host: FakeHost) => readdirSync(host.path("root")).filter(name => name !== "swarm");
 
+/** Makes save-files.py exit with a status. The fake engine has no containers whose files it could read. */
+const withFileCheck = (host: FakeHost, status: number) =>
+  host.write("bin/python3", `#!/bin/sh\n[ "$2" != save-files.py ] || exit ${status}\n`);
+
 /** Runs a repair for which the managers have a leader and respond. */
 async function repair(host: FakeHost, facts: Partial<Inputs["join"]>) {
   const { address } = await listen();
@@ -167,6 +171,7 @@ describe("the swarm folder is set aside, and the host joins again", () => {
       host => host.engine.when(TASK_CONTAINERS, () => (restartsOf(host) > 0 ? undefined : refuse("hangs"))),
     ],
     ["the host lacks Python", host => host.uninstall("python3")],
+    ["the storage driver hides the files", host => withFileCheck(host, 3)],
   ])("and the containers are kept, if %s", async (_, strike) => {
     const host = hostWith(FAILING).is({ taskContainers: ["c1", "c2"] });
     strike(host);
@@ -175,6 +180,12 @@ describe("the swarm folder is set aside, and the host joins again", () => {
     expect(stderr).toMatch(/warning: .* are kept with their anonymous volumes: c1 c2\./);
     // An orderly shutdown may delete containers.
     expect(host.calls().join("\n")).toMatch(/systemctl kill --signal=SIGKILL[^]*systemctl stop docker/);
+  });
+
+  test("but not if files could not be saved", async () => {
+    const host = withFileCheck(hostWith(WORKER).is({ taskContainers: ["c1"] }), 1);
+    expect((await repair(host, { LISTED: "nothing" })).code).toBe(1);
+    expect([keptFolders(host), host.engine.changes]).toEqual([[], []]);
   });
 
   test("and the next run finishes a repair that was interrupted", async () => {

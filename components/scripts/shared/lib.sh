@@ -83,13 +83,19 @@ require_python() {
     fail "${1:-a manager} needs python3, 3.9 or newer, which this host ($(hostname)) does not have: install it, then run 'pulumi up' again"
 }
 
-# save_files [--drained]: runs save-files.py, unless no container of a stack can be listed.
+# save_files [--drained]: runs save-files.py, unless no container of a stack can be listed. Returns 1 after a
+# warning if this host's files cannot be checked, and exits if files could not be saved.
 # shellcheck disable=SC2120 # the argument is optional
 save_files() {
   [[ $(timeout 30 docker ps --all --quiet --filter label=com.docker.stack.namespace 2>/dev/null) ]] || return 0
   if has_python; then
-    python3 -ES save-files.py "$NODE" "$@" </dev/null || exit
+    local -r uncheckable=3
+    local status=0
+    python3 -ES save-files.py "$NODE" "$@" </dev/null || status=$?
+    ((status == 0 || status == uncheckable)) || exit "$status"
+    ((status == 0))
   else
     say "warning: without Python 3.9, files outside volumes are unchecked, and may be deleted. Install Python 3.9 or newer on this host to have them checked"
+    return 1
   fi
 }

@@ -20,8 +20,7 @@ save_before_restart() {
   local containers
   [[ $SWARM_STATE ]] && containers=$(task_containers) && { [[ ! $containers ]] || has_python; } || return 0
   save_mounts
-  save_files
-  ARE_FILES_SAVED=yes
+  if save_files; then ARE_FILES_SAVED=yes; fi
 }
 
 # Renames the swarm folder, and starts the engine outside any swarm. Call save_before_restart first.
