@@ -24,6 +24,7 @@ import { ofItsOwnCluster } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { lateVolume } from "../../written/copies";
 import { managers } from "../cluster/configs";
+import { workerRecipe } from "../manual/worker-recipe";
 
 /** The long gate runs the cases of `ordinaryReleases` on the tutorial's cluster. */
 export const ORDINARY_RELEASES = ofItsOwnCluster(
@@ -103,6 +104,7 @@ export async function comparedReleases(world: World, outside: Outside): Promise<
     crash: tasks.lateCrash,
     waiting: tasks.slowDependency,
     busy: tasks.busyWorker,
+    celery: workerRecipe,
     digest: stack => images.sameDigest(stack, outside),
     hidden: stack => images.hiddenFiles(stack, outside),
     pulled: stack => images.pulledImages(stack, outside),
