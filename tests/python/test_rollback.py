@@ -248,6 +248,26 @@ def test_a_global_database_stays(built):
     assert released(*versions, built=built).roll_back().changes == ["shop_web: image"]
 
 
+@pytest.mark.parametrize(("mode", "changes"), [("replicated", ["shop_own: image"]), ("global", [])])
+def test_a_release_of_0_11_0_shows_an_application_only_if_the_service_has_data(mode, changes):
+    """That version recorded the role of an application for each built image whose files were not data."""
+
+    def services(number):
+        own = service("files", image=f"own:{number}", deploy={"mode": mode})
+        return {**web(number), "own": own}
+
+    release = {"own": {"depends_on": {"web": "service_started"}}}
+    shop = released(services(1), services(2), built=["own:1", "own:2"], release=release)
+    shop.history = [
+        replace(
+            record,
+            services={name: replace(old, is_application=None) for name, old in record.services.items()},
+        )
+        for record in shop.history
+    ]
+    assert shop.roll_back().changes == [*changes, "shop_web: image"]
+
+
 def test_a_migration_of_a_failed_release_is_named():
     rollback = released(web(1), web(2)).roll_back(failed_one_offs=frozenset({"shop_migrate"}))
     assert rollback.stays == ["the effects of shop_migrate, which a failed deployment may have run"]

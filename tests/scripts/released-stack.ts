@@ -13,11 +13,13 @@ export class Shop {
   public readonly specs = this.host.engine.specs;
   /** The text of app.env. */
   public env = "";
+  /** The compose file's volumes. */
+  public volumes: object = { files: null, rows: null };
 
   /** The sources of `built/app:2-scaled` are those of `built/app:2`. */
   public deploy(services: Services, more: object = {}): Promise<Outcome> {
     const { host } = this;
-    host.write("app/compose.yaml", JSON.stringify({ services, volumes: { files: null, rows: null } }));
+    host.write("app/compose.yaml", JSON.stringify({ services, volumes: this.volumes }));
     host.write("app/app.env", this.env);
     const images = Object.values(services).map(({ image }) => image);
     for (const image of images)

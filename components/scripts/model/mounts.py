@@ -33,15 +33,38 @@ def data_of(spec: Json) -> set[str]:
     )
 
 
-def has_persistent_files(spec: Json) -> bool:
-    """Returns whether a service writes to a mount whose files should outlive its containers. Unlike
-    `data_of`, this also counts network volumes, and the volumes of a global service."""
-    # Bind mounts of system paths have no name on the node, and anonymous volumes have no source.
-    return not has_disposable_label(spec) and any(
-        name_on_node(mount) if mount.get("Type") == "bind" else mount.get("Source")
-        for mount in mounts_of(spec)
-        if not (mount.get("ReadOnly") or is_disposable_mount(mount) or is_in_memory(mount))
+def persistent_of(spec: Json) -> set[str]:
+    """Returns the names of all places in which a service writes files that should outlive its containers. A
+    new image may upgrade those files. Unlike `data_of`, this also counts network volumes, the volumes of
+    other drivers, and the mounts of a global service."""
+    if has_disposable_label(spec) or is_ingress(spec):
+        return set()
+    return persistent_names_of(
+        [mount for mount in mounts_of(spec) if not mount.get("ReadOnly") and not is_disposable_mount(mount)]
     )
+
+
+def persistent_names_of(mounts: list[Json]) -> set[str]:
+    """Returns the names of the places in which mounts keep files, on a node or elsewhere. Two mounts that
+    have the same files have a name in common."""
+    names = names_of(mounts)
+    for mount in mounts:
+        # Anonymous volumes have no source.
+        is_named_volume = mount.get("Type") == "volume" and mount.get("Source")
+        if is_named_volume and not (name_on_node(mount) or is_in_memory(mount)):
+            names.update(filter(None, [mount["Source"], network_share_of(mount)]))
+    return names
+
+
+def network_share_of(mount: Json) -> Optional[str]:
+    """Returns the server and the path of an NFS or CIFS volume. Docker never changes a volume's options, so
+    users give the same share a new volume name when they change an option."""
+    options = ((mount.get("VolumeOptions") or {}).get("DriverConfig") or {}).get("Options") or {}
+    if options.get("type") not in ("nfs", "nfs4", "cifs"):
+        return None
+    address = re.search(r"(?:^|,)addr=([^,]*)", options.get("o", ""))
+    server, _, path = options.get("device", "").rpartition(":")
+    return f"{address[1] if address else server}:{path.rstrip('/')}"
 
 
 def disposable_of(spec: Json) -> set[str]:
@@ -55,8 +78,7 @@ def marked_disposable(spec: Json) -> set[str]:
 
     A global service may mount another service's data, so only its volumes with the disposable label count.
     The exception is the ingress proxy, which can recreate all its files."""
-    is_ingress = ":SwarmIngress$" in (spec.get("Labels") or {}).get(OWNER_LABEL, "")
-    if not is_global(spec) or is_ingress:
+    if not is_global(spec) or is_ingress(spec):
         return disposable_of(spec)
     return names_of([mount for mount in mounts_of(spec) if is_disposable_mount(mount)])
 
@@ -67,6 +89,11 @@ def may_have_data(spec: Json) -> bool:
 
 def has_disposable_label(spec: Json) -> bool:
     return is_disposable(spec) or is_disposable(spec["TaskTemplate"].get("ContainerSpec") or {})
+
+
+def is_ingress(spec: Json) -> bool:
+    """Returns whether a service is a part of the ingress's proxy, which can recreate all its files."""
+    return ":SwarmIngress$" in (spec.get("Labels") or {}).get(OWNER_LABEL, "")
 
 
 def is_global(spec: Json) -> bool:

@@ -16,7 +16,10 @@ from model.mounts import (
     is_in_memory,
     marked_disposable,
     may_have_data,
+    mounts_of,
     name_on_node,
+    persistent_names_of,
+    persistent_of,
 )
 from shared.engine import Json
 from shared.service_labels import (
@@ -380,6 +383,17 @@ class ServiceSpec:
     def data(self) -> frozenset[str]:
         """The volumes and paths that the service writes to, and that must not be lost."""
         return frozenset(data_of(self.body))
+
+    @cached_property
+    def persistent(self) -> frozenset[str]:
+        """The places whose files a new image may upgrade: `data`, and also network volumes, the volumes of
+        other drivers, and the mounts of a global service."""
+        return frozenset(persistent_of(self.body))
+
+    @cached_property
+    def mounted_anywhere(self) -> frozenset[str]:
+        """All places with files that the service mounts, even read-only, by their names in `persistent`."""
+        return frozenset(persistent_names_of(mounts_of(self.body)))
 
     @cached_property
     def disposable(self) -> frozenset[str]:

@@ -11,6 +11,7 @@ from pathlib import Path
 from client.state import State, create_or_update, find_config, remove
 from model.spec import ServiceSpec
 from release.history import config_name, parse_versions, read_releases
+from release.parts import is_same_image
 from release.record import Attempt, Versions
 from shared.engine import Json
 from shared.progress import retry
@@ -111,8 +112,9 @@ def is_rejected(who: str, one_off: ServiceSpec) -> bool:
     if one_off.name in live.steps:
         return live.steps[one_off.name] != one_off.label(VERSION_LABEL)
     # No release lists a one-off without replicas, so check whether its image was rolled back.
+    image = one_off.template.image
     if any(
-        version.image == one_off.template.image != live.versions[name].image
+        is_same_image(version.image, image) and not is_same_image(live.versions[name].image, image)
         for name, version in live.hold.versions
     ):
         return True

@@ -15,9 +15,16 @@ def without_tag(image: str) -> str:
     return re.sub(r":[\w.-]+@", "@", image)
 
 
-def is_same_image(first: Version, second: Version) -> bool:
-    """Returns whether two versions have the same image. Two builds of the same sources count as one image.
-    The tag of a built image is a hash of its sources.
+def is_same_image(first: str, second: str) -> bool:
+    """Returns whether two references name the same image. If a reference has a digest, its tag decides
+    nothing."""
+    return without_tag(first) == without_tag(second)
+
+
+def has_same_code(first: Version, second: Version) -> bool:
+    """Returns whether two versions have the same image, or two builds of the same sources. The tag of a built
+    image is a hash of its sources. Such builds have the same faults, but may have different base images, so
+    only `is_same_image` says whether files may have been upgraded.
 
     `source` is a hash of the build's inputs, and is empty for a pulled image. Images are written as
     `NAME:TAG@DIGEST`."""
@@ -25,7 +32,7 @@ def is_same_image(first: Version, second: Version) -> bool:
         return True
     if (first.source or second.source) and first.image.partition("@")[0] == second.image.partition("@")[0]:
         return True
-    return without_tag(first.image) == without_tag(second.image)
+    return is_same_image(first.image, second.image)
 
 
 def configs_of(version: Version) -> Mapping[str, Mapping[str, object]]:
@@ -49,7 +56,7 @@ def changed_parts(first: Version, second: Version) -> frozenset[str]:
     after = comparable_settings(second)
     public = {*before, *after} - {*first.hidden, *second.hidden}
     changed = frozenset(part for part in public if before.get(part) != after.get(part))
-    return changed if is_same_image(first, second) else changed | {IMAGE}
+    return changed if has_same_code(first, second) else changed | {IMAGE}
 
 
 def differing(versions: Versions, others: Versions) -> Versions:

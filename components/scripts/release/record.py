@@ -91,6 +91,8 @@ class ServiceRecord:
     has_listened: Optional[bool]
     needs: Sequence[str]
     behind: Sequence[str]
+    # Versions up to 0.11.0 did not record it.
+    is_application: Optional[bool] = None
 
 
 @dataclass(frozen=True)

@@ -71,15 +71,19 @@ export async function hiddenFiles(stack: DirectStack, outside: Outside): Promise
   assert.match(await release("6", "new", { working_dir: "/www" }), /covers its working directory .www/);
 }
 
-/** `b` and `c` are pulled images with data. Only `b` gives the error, which `a` passes on. */
-export async function pulledImages(stack: DirectStack, outside: Outside): Promise<void> {
+/**
+ * `b` and `c` are pulled images with volumes. Only `b` gives the error, which `a` passes on.
+ * @param deploy - The `deploy` settings of `b` and `c`.
+ */
+export async function pulledImages(stack: DirectStack, outside: Outside, deploy: object = {}): Promise<void> {
   const file = async (V: number, status: number) => {
     const image = await build(stack, outside, String(V), `ENV V=${V}`);
     const services = {
       a: shell(forwardingTo("b"), { ...routed(stack), depends_on: ["b", "c"] }),
-      b: shell(serving(status), { image, volumes: ["b:/data"] }),
+      b: shell(serving(status), { image, deploy, volumes: ["b:/data"] }),
       c: shell(serving(200), {
         image,
+        deploy,
         volumes: ["c:/data"],
         environment: { DATABASE_URL: "postgres://far" },
       }),

@@ -23,6 +23,7 @@ from model.health import STEADY_SECONDS
 from model.service import Lifecycle, Service, State, Task, UpdateState
 from model.spec import ServiceSpec
 from model.traefik import Route, urls_of
+from release.parts import is_same_image
 from shared.service_labels import LISTENS_LABEL, PRE_START_LABEL
 
 # After this long in one state, the progress says what a task waits for.
@@ -355,7 +356,7 @@ def unreleased_task_lines(services: Mapping[str, Service], released: Mapping[str
         spec = released.get(service.name)
         if spec and service.is_current(task):
             return service.spec.template.container == spec.template.container
-        return spec is not None and task.template.image == spec.template.image
+        return spec is not None and is_same_image(task.template.image, spec.template.image)
 
     lines = []
     for name, service in sorted(services.items()):

@@ -7,6 +7,8 @@
 - A job or service that shares its image with such a database keeps its new version too.
 - A new database is not stopped unless it has exited, because it may be initializing its volume.
 - A service with data gets its new version back if the old one no longer starts.
+
+Data here means all persistent files, wherever they are stored: see `persistent_of` in model/mounts.py.
 """
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
@@ -20,11 +22,12 @@ from deploy.apply.failures import FailureDetector, ServiceFailure
 from deploy.apply.handover import free_volumes_and_ports
 from deploy.apply.monitor import Health, Monitor
 from deploy.apply.report import explain
-from deploy.plan.databases import databases_sharing_image, may_be_database_in_plan
-from deploy.plan.operations import Action, Kind, Plan, Role, ServicePlan, with_dependencies
+from deploy.plan.databases import databases_sharing_image, may_be_database_in_plan, may_be_initializing
+from deploy.plan.operations import Action, Kind, Plan, ServicePlan, with_dependencies
 from model.one_offs import has_acted_as_one_off
 from model.service import Lifecycle, Service, State
 from model.spec import ServiceSpec
+from release.parts import is_same_image
 from shared.engine import EngineError
 from shared.service_labels import HELPER_OF_LABEL
 
@@ -224,13 +227,14 @@ class Rollback:
         """Returns whether a job or service has a new image that the rollback can safely leave in place."""
         name = planned.name
         image = planned.spec.template.image
-        if name not in self.fallback or self.fallback[name].template.image == image:
+        if name not in self.fallback or is_same_image(self.fallback[name].template.image, image):
             return False
         # A job's configs and secrets exist once the deployment has sent any service.
         if planned.spec.defines_job and self.deployment_monitor.watched:
             return True
         # A service that the deployment has not reached may need a migration that has not run.
-        if self.deployment_monitor.services[name].spec.template.image != image or self.is_one_off(name):
+        is_deployed = is_same_image(self.deployment_monitor.services[name].spec.template.image, image)
+        if not is_deployed or self.is_one_off(name):
             return False
 
         # The rollback must still repair the site.
@@ -246,7 +250,7 @@ class Rollback:
         database. `deployed` has the services as the failed deployment has left them."""
         for name, databases in sharing.items():
             planned = self.plan.services[name]
-            if deployed[name].spec.template.image == planned.spec.template.image:
+            if is_same_image(deployed[name].spec.template.image, planned.spec.template.image):
                 self.client.restore(deployed[name].spec)
             else:
                 # The deployment has not reached this job. Updating a job starts no task.
@@ -370,15 +374,16 @@ class Rollback:
             if old_name in self.fallback and old_name in self.deployment_monitor.services
         )
         is_declared_database = name in self.fallback and service.spec.declared_role == "database"
-        writers = (old for old in earlier if is_declared_database or old.data & service.spec.data)
-        return next((old for old in writers if old.template.image != service.spec.template.image), None)
+        writers = (old for old in earlier if is_declared_database or old.persistent & service.spec.persistent)
+        image = service.spec.template.image
+        return next((old for old in writers if not is_same_image(old.template.image, image)), None)
 
     def is_new_database(self, name: str) -> bool:
         """Returns whether a service is a new, running database that uses no volume or port of an old
         service."""
         plan = self.plan.services.get(name)
         spec = self.deployment_monitor.services[name].spec
-        if name in self.fallback or not (plan and plan.role is Role.DATABASE):
+        if name in self.fallback or not (plan and may_be_initializing(plan)):
             return False
 
         has_exited = name in self.deployment_monitor.watched and self.deployment_monitor.unexpected_exits(
@@ -386,7 +391,7 @@ class Rollback:
         )
         ports = {port.name for port in spec.ports}
         is_successor = any(
-            old.data & spec.data or any(port.name in ports for port in old.ports)
+            old.persistent & spec.persistent or any(port.name in ports for port in old.ports)
             for old in self.fallback.values()
         )
         return self.deployment_monitor.is_active(name) and not has_exited and not is_successor

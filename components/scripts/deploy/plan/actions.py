@@ -82,6 +82,7 @@ def plan_service(
         open_ports=facts.open_ports.get(draft.name, ()),
         is_built=sites.is_built(draft),
         role=sites.role_of(draft),
+        is_application=sites.is_application(draft),
         behind=sites.behind(draft),
         misplaced=misplaced,
     )

@@ -4,32 +4,44 @@ an older version may be unable to read the upgraded files."""
 from collections.abc import Iterable
 
 from deploy.plan.operations import Role, ServicePlan
-from model.mounts import has_persistent_files
+from model.service import Lifecycle
 from model.spec import ServiceSpec
 from model.swarm import Swarm
-from release.parts import without_tag
+from release.parts import is_same_image
 from release.record import ReleaseRecord, ServiceRecord
 
 
-def may_be_database(role: Role, spec: ServiceSpec, is_built: bool) -> bool:
-    """Returns whether a service with data may be a database. A declared role decides. Otherwise every pulled
-    image counts, because nothing shows what that image does with its files."""
+def may_be_database(spec: ServiceSpec, is_built: bool, is_application: bool) -> bool:
+    """Returns whether a service's older image may be unable to run on the service's files. A declared role
+    decides. Otherwise every pulled image with persistent files counts, because nothing shows what that image
+    does with its files."""
+    if spec.defines_job:
+        return False
     if spec.declared_role:
         return spec.declared_role != "application"
-    return role is Role.DATABASE or not is_built
+    return bool(spec.persistent) and not (is_built and is_application)
 
 
 def may_be_database_in_plan(service: ServicePlan) -> bool:
-    return may_be_database(service.role, service.spec, service.is_built)
+    return may_be_database(service.spec, service.is_built, service.is_application)
 
 
 def may_be_database_in_release(spec: ServiceSpec, service: ServiceRecord) -> bool:
-    """Returns whether a service may be a database, judging by its spec and by a stored release."""
-    if spec.defines_job or not (spec.declared_role or has_persistent_files(spec.body)):
-        return False
-    # A role is derived from the data on a node, and says nothing about other volumes.
-    role = Role[service.role] if spec.data or spec.is_routed else Role.DATABASE
-    return may_be_database(role, spec, service.is_built)
+    return may_be_database(spec, service.is_built, is_application_in_release(spec, service))
+
+
+def is_application_in_release(spec: ServiceSpec, service: ServiceRecord) -> bool:
+    """Returns whether a stored release shows that a service is an application."""
+    if service.is_application is not None:
+        return service.is_application
+    # Versions up to 0.11.0 recorded only the role, which says nothing about files that are not data.
+    return Role[service.role] is Role.APPLICATION and bool(spec.data or spec.is_routed)
+
+
+def may_be_initializing(service: ServicePlan) -> bool:
+    """Returns whether a new service may be a database that is creating its files."""
+    has_files = bool(service.spec.persistent or service.spec.declared_role)
+    return has_files and not service.is_application and service.lifecycle is not Lifecycle.ONE_OFF
 
 
 def is_pulled_database(service: ServicePlan) -> bool:
@@ -47,7 +59,8 @@ def upgraded_databases(swarm: Swarm, live: ReleaseRecord) -> set[str]:
     return {
         spec.name
         for spec, record in specs
-        if may_be_database_in_release(spec, record) and spec.template.image != record.version.image
+        if may_be_database_in_release(spec, record)
+        and not is_same_image(spec.template.image, record.version.image)
     }
 
 
@@ -57,5 +70,5 @@ def databases_sharing_image(spec: ServiceSpec, databases: Iterable[ServiceSpec])
     `pg_dump` refuses to dump a newer server."""
     if spec.declared_role == "application":
         return []
-    image = without_tag(spec.template.image)
-    return sorted(database.name for database in databases if without_tag(database.template.image) == image)
+    image = spec.template.image
+    return sorted(database.name for database in databases if is_same_image(database.template.image, image))

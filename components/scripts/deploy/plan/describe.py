@@ -67,6 +67,7 @@ def describe_release(
             has_listened=listening.get(name),
             needs=sorted(with_dependencies(planned.needs, plan.services)),
             behind=sorted(planned.behind),
+            is_application=planned.is_application,
         )
 
     settings = Settings(

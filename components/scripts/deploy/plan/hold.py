@@ -16,7 +16,7 @@ from deploy.plan.operations import HeldService, KeptHold, Needs, PlanWarning, Se
 from model.service import Lifecycle
 from model.spec import ServiceSpec
 from model.swarm import Swarm
-from release.parts import IMAGE, changed_parts, differing, is_same_image, with_parts
+from release.parts import IMAGE, changed_parts, differing, has_same_code, with_parts
 from release.record import Hold, ReleaseRecord, Version, Versions, pre_start_of
 from shared.service_labels import IMAGE_LABEL, SERVICES_LABEL, VERSION_LABEL
 
@@ -50,7 +50,7 @@ def keep_hold(request: Request, swarm: Swarm, live: ReleaseRecord, specs: Specs)
         if hashes.get(one_off) in live.hold.step_codes or not live.hold.step_codes
     }
     for name, version in desired.items():
-        if any(is_same_image(version, image) for image in rejected_images):
+        if any(has_same_code(version, image) for image in rejected_images):
             skipped |= {name, pre_start_of(name)}
 
     one_offs = {key for key in specs if is_one_off_in(request, live, key, specs[key])}
@@ -151,7 +151,7 @@ def services_to_hold(
     # A service that is added or renamed gets the restored image too.
     for name in desired.keys() - live.services.keys() - {*live.steps, *live.hold.steps}:
         for service in earlier.values():
-            if IMAGE in service.parts and is_same_image(desired[name], service.rejected):
+            if IMAGE in service.parts and has_same_code(desired[name], service.rejected):
                 held[name] = replace(service, parts=frozenset({IMAGE}))
     return held
 

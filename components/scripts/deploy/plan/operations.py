@@ -100,6 +100,9 @@ class ServicePlan:
     open_ports: Sequence[int] = ()
     is_built: bool = False
     role: Role = Role.OTHER
+    # Whether the compose file declares or shows that the service is an application. Unlike `role`, this also
+    # judges a service whose files are not data on one node.
+    is_application: bool = False
     # For a service that takes requests: the other servers that are known to belong to its site.
     behind: frozenset[str] = frozenset()
     # The IDs of the service's tasks that are running on a node that does not have the service's volume.

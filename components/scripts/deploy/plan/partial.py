@@ -6,6 +6,7 @@ from dataclasses import replace
 from deploy.model.facts import Facts
 from deploy.model.logins import registry_of
 from deploy.plan.actions import with_changing_dependencies
+from deploy.plan.databases import is_application_in_release
 from deploy.plan.operations import Action, Condition, Kind, Plan, Role, ServicePlan
 from deploy.plan.order import extra_seconds
 from model.health import is_failing
@@ -54,6 +55,7 @@ def plan_partial(
                 },
                 is_built=record.is_built,
                 role=Role[record.role],
+                is_application=is_application_in_release(service.spec, record),
                 behind=frozenset(record.behind),
             )
         services[name] = replace(

@@ -30,7 +30,7 @@ from model.service import Service
 from model.spec import ServiceSpec
 from model.swarm import Swarm
 from model.volume import Volume
-from release.parts import IMAGE, changed_parts, differing, is_same_image, without_tag
+from release.parts import IMAGE, changed_parts, differing, is_same_image
 from release.record import Hold, ReleaseRecord, Summary, Version, Versions
 from shared.service_labels import MOVE_FILES_LABEL, ROLE_LABEL
 
@@ -190,7 +190,7 @@ class RollbackPlanner:
 
     def has_new_image(self, name: str) -> bool:
         old = self.target.versions.get(name)
-        return old is not None and not is_same_image(self.version_of_spec(self.running[name].spec), old)
+        return old is not None and not is_same_image(self.running[name].spec.template.image, old.image)
 
     def databases_with_same_new_image(self, spec: ServiceSpec) -> list[str]:
         """Returns the databases whose new image a job or service shares, and therefore keeps."""
@@ -246,6 +246,9 @@ class RollbackPlanner:
         # Until the user confirms, the running deployment's changes still look like differences.
         is_undone = may_undo and self.choices.takes_over and not self.has_other_image(restored.spec)
         parts = changed_parts(self.live.versions[name] if is_undone else now, self.target.versions[name])
+        if not is_undone and self.has_new_image(name):
+            # A second build of the same sources stays too, and keeps the services that share its image.
+            parts |= {IMAGE}
         if not parts:
             return unchanged
 
@@ -265,15 +268,16 @@ class RollbackPlanner:
         return replace(unchanged, stays=[why])
 
     def has_other_image(self, spec: ServiceSpec) -> bool:
-        """Returns whether the running service, or a new service with the same data, has a different image
+        """Returns whether the running service, or a new service with the same files, has a different image
         than `spec`."""
         successors = (
             other
             for name, other in self.running.items()
-            if name not in self.live.services and other.spec.data & spec.data and not is_one_off(other)
+            if name not in self.live.services and not is_one_off(other)
+            if other.spec.persistent & spec.persistent
         )
-        images = {without_tag(other.spec.template.image) for other in (self.running[spec.name], *successors)}
-        return images != {without_tag(spec.template.image)}
+        images = (other.spec.template.image for other in (self.running[spec.name], *successors))
+        return not all(is_same_image(image, spec.template.image) for image in images)
 
     def restore_service(self, base: ServiceSpec, now: Version) -> Restored:
         """Plans the rollback of the spec `base`, and refuses it if the service's files have since been moved.
@@ -302,8 +306,9 @@ class RollbackPlanner:
     def should_remove(self, service: Service) -> bool:
         """Returns whether the rollback removes a service that the interrupted deployment has left behind.
 
-        It removes a failing migration, and a new service whose data or ports a restored service needs. It
-        removes any other new service only if that service has no data and no migration is running."""
+        It removes a failing migration, and a new service whose files or ports a restored service needs. It
+        removes any other new service only if that service has no persistent files and no migration is
+        running."""
         spec = service.spec
         # `fallback` has the specs from before that deployment. `unproven` names the services that it changed.
         if self.choices.fallback is None or service.name not in self.facts.unproven:
@@ -319,9 +324,11 @@ class RollbackPlanner:
         changed = (
             other.spec for name, other in self.services.items() if other.spec != self.running[name].spec
         )
-        is_in_the_way = any(old.data & spec.data or set(old.ports) & set(spec.ports) for old in changed)
+        is_in_the_way = any(
+            old.persistent & spec.persistent or set(old.ports) & set(spec.ports) for old in changed
+        )
         # A new database may be initializing its volume, and a migration may need any new service.
-        return is_in_the_way or not (spec.data or self.migrations)
+        return is_in_the_way or not (spec.persistent or self.migrations)
 
     def plan(self) -> RollbackPlan:
         """Combines the services' rollbacks into the stack's plan, with the lines to show to the user."""
@@ -373,7 +380,7 @@ class RollbackPlanner:
             yield from service.stays
 
         for name in sorted(plan.services.keys() - self.services):
-            if not self.choices.takes_over or self.running[name].spec.data:
+            if not self.choices.takes_over or self.running[name].spec.persistent:
                 yield f"{name}, which is not in the live release"
 
         for name in self.migrations:

@@ -63,14 +63,23 @@ class Sites:
         application."""
         if draft.lifecycle is Lifecycle.ONE_OFF:
             return Role.OTHER
-        if draft.spec.declared_role:
-            return Role.APPLICATION if draft.spec.declared_role == "application" else Role.DATABASE
-        if not draft.spec.data:
-            return Role.APPLICATION if draft.spec.is_routed or self.is_built(draft) else Role.OTHER
+        if draft.spec.declared_role or draft.spec.data:
+            return Role.APPLICATION if self.is_application(draft) else Role.DATABASE
+        return Role.APPLICATION if draft.spec.is_routed or self.is_built(draft) else Role.OTHER
 
-        is_application = self.serves_only_visitors(draft) or self.is_behind_web_server(draft)
-        is_application = is_application or (self.is_built(draft) and self.depends_on_server(draft))
-        return Role.APPLICATION if is_application else Role.DATABASE
+    def is_application(self, draft: Draft) -> bool:
+        """Returns whether the compose file declares or shows that a service is an application. It does not
+        matter where the service's files are stored."""
+        if draft.spec.declared_role:
+            return draft.spec.declared_role == "application"
+        if not draft.spec.persistent:
+            return draft.spec.is_routed or self.is_built(draft)
+
+        return (
+            self.serves_only_visitors(draft)
+            or self.is_behind_web_server(draft)
+            or (self.is_built(draft) and self.depends_on_server(draft))
+        )
 
     def clients_of(self, draft: Draft) -> list[Draft]:
         return [self.drafts[name] for name, names in self.dependencies.items() if draft.name in names]
@@ -82,14 +91,14 @@ class Sites:
     def is_behind_web_server(self, draft: Draft) -> bool:
         """Returns whether a web server serves this service's files from a shared volume, as nginx does for
         PHP-FPM. A database may share a volume too, but its clients do not mount that volume."""
-        data = draft.spec.data
-        if not all(data & client.spec.mounted for client in self.clients_of(draft)):
+        files = draft.spec.persistent
+        if not all(files & client.spec.mounted_anywhere for client in self.clients_of(draft)):
             return False
 
         others = (other.spec for other in self.drafts.values() if other is not draft)
-        shared_per_web_server = [data & other.mounted for other in others if other.takes_requests]
-        shares_all_data = data in shared_per_web_server
-        return shares_all_data or (any(shared_per_web_server) and self.depends_on_server(draft))
+        shared_per_web_server = [files & other.mounted_anywhere for other in others if other.takes_requests]
+        shares_all_files = files in shared_per_web_server
+        return shares_all_files or (any(shared_per_web_server) and self.depends_on_server(draft))
 
     def depends_on_server(self, draft: Draft) -> bool:
         """Returns whether a service depends on another long-running service, as an application does on its
@@ -108,4 +117,5 @@ class Sites:
 
 
 def folders_of(spec: ServiceSpec) -> set[str]:
-    return {mount.target for mount in spec.template.mounts if mount.name in spec.data}
+    """Returns the container paths of a service's persistent files."""
+    return {mount.target for mount in spec.template.mounts if (mount.name or mount.source) in spec.persistent}

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from deploy.model.facts import Facts
-from release.parts import IMAGE, changed_parts, differing, is_same_image
+from release.parts import IMAGE, changed_parts, differing, has_same_code
 from release.record import ReleaseRecord, Version, pre_start_of
 
 REVERT = "Use `git revert` and `pulumi up` instead"
@@ -76,8 +76,8 @@ def find_release(history: History, number: int) -> ReleaseRecord:
         if (version := record.versions.get(name))
         if name in partial
         or (
-            not is_same_image(version, service.version)
-            and any(is_same_image(version, other) for other in kept)
+            not has_same_code(version, service.version)
+            and any(has_same_code(version, other) for other in kept)
         )
     }
     return replace(record, summary=original.summary, services={**record.services, **missed})

@@ -21,7 +21,7 @@ from images import PREFIX
 from model.hashing import HASH_LENGTH, hash_of
 from model.service import Service
 from model.swarm import ContentKind, Swarm
-from release.parts import without_tag
+from release.parts import is_same_image
 from shared.service_labels import (
     CONTENT_KEY_LABEL,
     DOCKER_IMAGE_LABEL,
@@ -120,8 +120,8 @@ def with_running_image(
         return service
     kept = service.copy()
     kept["image"] = running.spec.label(DOCKER_IMAGE_LABEL)
-    is_same_image = "@" in kept["image"] and without_tag(kept["image"]) == without_tag(service["image"])
-    return kept if is_same_image and version_of(file, kept) == running.spec.label(VERSION_LABEL) else service
+    is_retagged = "@" in kept["image"] and is_same_image(kept["image"], service["image"])
+    return kept if is_retagged and version_of(file, kept) == running.spec.label(VERSION_LABEL) else service
 
 
 def is_from_registry_of(tag: str, service: Service) -> bool:

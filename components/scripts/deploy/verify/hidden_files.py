@@ -18,6 +18,7 @@ from model.visible_names import key_of
 from nodes import NodeError
 from nodes.call import call_on_node
 from release.attempt import AttemptStore
+from release.parts import is_same_image
 from shared.service_labels import PRE_START_LABEL
 
 SECONDS = 180
@@ -76,7 +77,7 @@ class HiddenFiles:
             for mount in plan.spec.template.mounts
             if mount.kind == "volume" and mount.name in old.mounted and plan.spec.replicas
         ]
-        is_new_image = old.template.image != plan.spec.template.image
+        is_new_image = not is_same_image(old.template.image, plan.spec.template.image)
         if not mounts or not (is_new_image or earlier):
             return {}
 

@@ -13,7 +13,7 @@ from deploy.apply.monitor import Monitor
 from deploy.console import Console
 from deploy.inspect.urls import Url, Urls, for_each
 from deploy.plan.databases import is_pulled_database
-from deploy.plan.operations import Kind, Plan, Role, ServicePlan
+from deploy.plan.operations import Kind, Plan, ServicePlan
 from deploy.verify.downtime import Downtime
 from deploy.verify.suspects import (
     changed_servers,
@@ -280,9 +280,9 @@ class StatusCheck:
         failing = set(names)
         for front in (self.plan.services[name] for name in names):
             changed = self.changes_behind(front.name)
-            for service in (service for service in changed if service.spec.data):
+            for service in (service for service in changed if service.spec.persistent):
                 shares_files_with_front = (
-                    service.role is Role.APPLICATION and service.spec.data & front.spec.mounted
+                    service.is_application and service.spec.persistent & front.spec.mounted_anywhere
                 )
                 is_only_cause = service.is_built and len(changed) == 1
                 if (

@@ -108,6 +108,7 @@ export async function comparedReleases(world: World, outside: Outside): Promise<
     digest: stack => images.sameDigest(stack, outside),
     hidden: stack => images.hiddenFiles(stack, outside),
     pulled: stack => images.pulledImages(stack, outside),
+    "pulled-global": stack => images.pulledImages(stack, outside, { mode: "global" }),
     foreign: stack => images.foreignProgram(stack, outside),
     "long-init": images.longInit,
   });

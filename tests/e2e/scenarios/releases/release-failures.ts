@@ -1,6 +1,7 @@
 import * as assert from "node:assert/strict";
 
 import { deployDirectly, DirectStack, onThreeNodes, sideBySide } from "../../clients/direct-stack";
+import { UPGRADED_FILES } from "../../compared/upgraded-files";
 import { errorAtPort } from "../../compared/urls";
 import { must } from "../../faults/fault";
 import { newPassword } from "../../fixtures/app-stack";
@@ -20,6 +21,7 @@ export const RELEASE_FAILURES: Scenario = onThreeNodes(
     await sideBySide(world, { "port-error": errorAtPort });
     await sideBySide(world, {
       ...WORKERS,
+      ...UPGRADED_FILES,
       reasons: namesEachReason,
       bystander: ignoresEarlierFailure,
       "new-password": changesPasswordTogether,
