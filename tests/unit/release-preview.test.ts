@@ -149,6 +149,24 @@ test.each([true, false])(
   },
 );
 
+test("after a first build has failed, the preview describes the first release", async () => {
+  const { summary } = await preview();
+  // Only the Command that removes the stack does not wait for the build.
+  const first = await up();
+  const kept = Object.entries(first.state).filter(([urn]) => !/-stack-(deploy|mounts|scripts)$/.test(urn));
+  const unbuilt = { ...first, state: Object.fromEntries(kept) };
+  expect((await preview(unbuilt)).summary).toBe(summary);
+  expect((await preview(failed(await up(unbuilt)))).summary).toMatch(
+    /^the last deployment failed.*\n {2}adds /,
+  );
+});
+
+test("the preview cannot compare with a deployment that an early version has failed to replace", async () => {
+  const first = await up();
+  const kept = Object.entries(first.state).filter(([urn]) => !/-stack-(deploy|mounts)$/.test(urn));
+  expect((await preview({ ...first, state: Object.fromEntries(kept) })).summary).toMatch(/^cannot tell/);
+});
+
 test("a checkout that lacks the live commit is warned, and one that cannot tell says so", async () => {
   commitAll(dir, "Second\u001b[2J");
   const live = await up();

@@ -33,9 +33,12 @@ export function baselineOf({
   hasSucceeded,
   deployment,
   savedMounts,
+  uploadedFor,
 }: StackHistory): Attempts | undefined {
   if (!isKnown) return undefined;
-  if (isNew) return { before: EMPTY_SNAPSHOT, touched: [] };
+  // A failed first build leaves the stack in the state, although no deployment has begun.
+  const hasNeverBegun = !deployment && !savedMounts && !uploadedFor;
+  if (isNew || hasNeverBegun) return { before: EMPTY_SNAPSHOT, touched: [] };
   if (!deployment) return savedMounts?.attempts;
 
   // After a failure, Pulumi may keep the deleted Command in the state until it is replaced.
