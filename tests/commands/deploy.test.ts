@@ -103,6 +103,20 @@ test.each([
   }
 });
 
+test("the script's note does not repeat a warning of the preview", () => {
+  const screen = new Screen();
+  const text = "this release ends the rollback of shop to release 1";
+  const planned = diagnostic("warning", text, urnOf(STACK, "shop"));
+  const repeated = diagnostic("info", `stack shop: note: ${text}`, urnOf(SCRIPT, "shop-stack-deploy"));
+
+  for (const event of [planned, repeated]) {
+    const narrator = new Narrator(screen, event === planned);
+    narrator.onEvent(event as EngineEvent);
+    narrator.finish(0, "");
+  }
+  expect(printed.match(/^\w+(?=: .*ends the rollback)/gm)).toEqual(["warning"]);
+});
+
 test("two stacks with the same warning each show that warning", () => {
   expect(narrate(...["shop", "blog"].map(name => diagnostic("warning", "old", urnOf(STACK, name))))).toBe(
     "warning: shop: old\n\nwarning: blog: old\n",

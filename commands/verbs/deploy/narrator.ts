@@ -14,6 +14,7 @@ import { briefly } from "../../../components/stack/preview/brief";
 import { announcedStack, announceStack } from "../../common/print";
 import type { Listener } from "./engine";
 import { ProviderAdvice } from "./provider-advice";
+import { RunChanges } from "./run-changes";
 import { RunSummary } from "./run-summary";
 import type { Screen } from "./screen";
 import { Stacks } from "./stacks";
@@ -26,6 +27,7 @@ import {
   nameOf,
   PACKAGE,
   STACK_COMMAND,
+  titleOf,
 } from "./urns";
 
 /** The download or the installation of a provider. The SDK's types lack this event. */
@@ -67,8 +69,6 @@ const withStackFlag = (text: string): string => addStackFlag(text, announcedStac
 /** Whether a step only runs a script or makes a new key. */
 const isScriptOrNewKey = ({ op, urn, type }: StepEventMetadata): boolean =>
   isInPackage(urn) && (type.startsWith("command:") || (type.startsWith("tls:") && op === "create"));
-const titleOf = ({ urn, type }: StepEventMetadata): string =>
-  `${type.slice(type.lastIndexOf(":") + 1)} ${nameOf(urn)}`;
 
 /**
  * Rewrites Pulumi's warning about the pending operations of an interrupted update as short advice. Names the
@@ -101,6 +101,7 @@ export class Narrator implements Listener {
   /** The messages of each script so far, by its URN. */
   private readonly messages = new Map<string, Message[]>();
   private readonly stacks = new Stacks();
+  private readonly changes = new RunChanges();
   private readonly providerAdvice = new ProviderAdvice();
   private readonly runSummary: RunSummary;
   private readonly scripts = new Set<string>();
@@ -119,6 +120,7 @@ export class Narrator implements Listener {
   public onEvent(event: EngineEvent & { readonly progressEvent?: ProgressEvent }): void {
     this.hasBegun = true;
     this.stacks.onEvent(event);
+    this.changes.onEvent(event);
     this.providerAdvice.onEvent(event);
 
     const { diagnosticEvent, policyEvent, progressEvent, resourcePreEvent, stdoutEvent } = event;
@@ -179,8 +181,9 @@ export class Narrator implements Listener {
     if (status === 0 || this.isPreview) this.runSummary.printMessages("error");
     if (this.isPreview) return;
 
-    if (status === 0) this.runSummary.printSuccess(Math.round((Date.now() - this.start) / 1000));
-    else this.runSummary.printFailure();
+    const seconds = Math.round((Date.now() - this.start) / 1000);
+    if (status === 0) this.runSummary.printSuccess(seconds, this.changes);
+    else this.runSummary.printFailure(seconds);
   }
 
   /** Prints the closing remarks of a successful run, such as the scripts that an update would run. */

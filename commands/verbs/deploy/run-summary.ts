@@ -1,7 +1,8 @@
-/** Collects and prints the last lines of a run: notes, warnings, errors, and the result of each stack. */
+/** Collects and prints the last lines of a run: notes, warnings, errors, the result of each stack, and the result of the run. */
 import type { Message } from "../../../components/common/messages";
+import type { RunChanges } from "./run-changes";
 import type { Screen } from "./screen";
-import type { Stacks } from "./stacks";
+import type { Stack, Stacks } from "./stacks";
 import { isProgram, nameOf } from "./urns";
 
 /**
@@ -56,40 +57,62 @@ export class RunSummary {
   public printMessage(urn: string, { source, kind, text }: Message): void {
     const stack = this.stacks.of(urn);
     const name = stack?.name ?? source ?? (isProgram(urn) ? "" : nameOf(urn));
-    if (!this.screen.isNew(`${kind}: ${name}: ${comparable(text)}`)) return;
+    const key = `${name}: ${comparable(text)}`;
+    if (!this.screen.isNew(`${kind}: ${key}`)) return;
+    // The warning of a preview may return as a note of the deployment.
+    if (kind === "warning") this.screen.isNew(`note: ${key}`);
 
     const prefix = stack ? this.stacks.prefixOf(stack) : name && `${name}: `;
     this.screen.paragraph(`${kind}: ${prefix}${stack?.shorten(text) ?? text}`);
   }
 
-  /** Prints the result of each stack, and the duration of the run. */
-  public printSuccess(seconds: number): void {
-    const results = this.results();
-    this.screen.paragraph(
-      results.length === 1
-        ? `${results.join("")} (${seconds} s)`
-        : [...results, `Done in ${seconds} s.`].join("\n"),
-    );
+  /**
+   * Prints the result of each stack, and then what else the run has changed. If the run was only about one
+   * stack, that stack's result is the last line.
+   */
+  public printSuccess(seconds: number, changes: RunChanges): void {
+    const stacks = this.sortedStacks();
+    const clauses = changes.describe();
+    const hasDeployed = stacks.some(({ state }) => state === "deployed");
+    if (clauses.length === 0 && !hasDeployed && !changes.isEmpty) clauses.push("updated Pulumi's state");
+
+    const [onlyStack] = stacks.length === 1 ? stacks : [];
+    if (onlyStack && clauses.length === 0) {
+      this.screen.paragraph(`${this.resultOf(onlyStack)} (${seconds} s)`);
+      return;
+    }
+
+    // Without its stack's name, "Unchanged" would seem to describe the run.
+    const prefix = onlyStack?.state === "unchanged" ? `${onlyStack.name}: ` : "";
+    const done = `Done in ${seconds} s${clauses.length > 0 ? `: ${clauses.join("; ")}` : ""}.`;
+    this.screen.paragraph([...stacks.map(stack => prefix + this.resultOf(stack)), done].join("\n"));
   }
 
   /**
    * Prints the errors and the stacks' results. A single stack's result comes first, so that the error's
-   * advice is the last line.
+   * advice is the last line. The last of several results must not make the run look successful.
    */
-  public printFailure(): void {
-    const [first] = this.stacks.applications;
-    const hasSeveralStacks = this.stacks.applications.size > 1;
+  public printFailure(seconds: number): void {
+    const stacks = this.sortedStacks();
+    const [first] = stacks;
+    const hasSeveralStacks = stacks.length > 1;
     if (!hasSeveralStacks && (first?.state === "deployed" || first?.state === "started"))
       this.screen.paragraph(first.result());
 
     this.printMessages("error");
-    if (hasSeveralStacks) this.screen.paragraph(this.results().join("\n"));
+    if (!hasSeveralStacks) return;
+
+    const lines = stacks.map(stack => this.resultOf(stack));
+    if (stacks.at(-1)?.hasSucceeded) lines.push(`The update failed after ${seconds} s.`);
+    this.screen.paragraph(lines.join("\n"));
   }
 
-  /** Returns one line for each stack, with the result of its deployment. */
-  private results(): string[] {
-    return [...this.stacks.applications]
-      .map(stack => this.stacks.prefixOf(stack) + stack.shorten(stack.result()))
-      .sort();
+  private sortedStacks(): Stack[] {
+    return [...this.stacks.applications].sort((first, second) => (first.name < second.name ? -1 : 1));
+  }
+
+  /** Returns the line with the result of a stack's deployment. */
+  private resultOf(stack: Stack): string {
+    return this.stacks.prefixOf(stack) + stack.shorten(stack.result());
   }
 }

@@ -29,6 +29,10 @@ export class Stack {
 
   public constructor(public readonly name: string) {}
 
+  public get hasSucceeded(): boolean {
+    return this.state === "deployed" || this.state === "unchanged";
+  }
+
   /**
    * Shortens the names in a message: services lose their stack's prefix, and built images lose their registry
    * address and digest.

@@ -6,6 +6,9 @@ export const STACK_TYPE = `${PACKAGE}SwarmStack`;
 export const STACK_COMMAND = /-stack-(deploy|mounts|reachable|scripts|remove-(?<removed>.+))$/;
 
 export const nameOf = (urn: string): string => urn.split("::").slice(3).join("::");
+/** Returns the type and the name of a resource, as in `Firewall swarm`. */
+export const titleOf = ({ urn, type }: { readonly urn: string; readonly type: string }): string =>
+  `${type.slice(type.lastIndexOf(":") + 1)} ${nameOf(urn)}`;
 export const isInPackage = (urn: string): boolean => urn.includes(PACKAGE);
 export const isInIngress = (urn: string): boolean => urn.includes(`${PACKAGE}SwarmIngress$`);
 export const isScript = (urn: string): boolean => isInPackage(urn) && urn.includes("$command:remote:");

@@ -95,6 +95,7 @@ export function rotateAndReadTokens(
       on: context.firstManager,
       stdin,
       triggers: [
+        // The CLI's `deploy` reads these numbers, to say what was rotated.
         `${caRotation} ${workerTokenRotation} ${managerTokenRotation}`,
         rejoinTriggerOf(settings),
         nodeIds.apply(ids => digest(ids.toSorted().join(" "))),

@@ -2,14 +2,14 @@
 import * as assert from "node:assert/strict";
 import { stripVTControlCharacters } from "node:util";
 
-import { pageOf, provideProxy } from "../../clients/https";
+import { pageOf } from "../../clients/https";
 import { PASSPHRASE, type Reader } from "../../clients/reader";
 import { type Answers, CTRL_C } from "../../clients/terminal";
 import { type Example, FIRST_PASSWORD, withFirstExample } from "../../fixtures/first-example";
-import { provide } from "../../images/images";
 import { say } from "../../runner/make-world";
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
+import { showResults } from "./deploy-results";
 import { showScreens } from "./deploy-screens";
 
 const COLUMNS = 80;
@@ -20,7 +20,7 @@ export const DEPLOY: Scenario = {
   run: world =>
     withFirstExample(world, { deploy: reader => firstDeployment(world, reader) }, example =>
       world.selection.runSteps(
-        { release, warnings, failures, statuses, interruption, replacement, screens },
+        { release, warnings, failures, statuses, interruption, results, screens },
         async step => {
           await example.reader.save("../compose.yaml", example.compose);
           await step(example);
@@ -67,6 +67,10 @@ async function firstDeployment(world: World, reader: Reader): Promise<void> {
 
   const screen = await deploy({ world, reader }, "succeeds");
   assert.match(screen, /creates Droplet[^]*yes\/no[^]*Release 1 is live: https:\/\/shop.example.org/);
+  assert.match(
+    screen,
+    /\nDone in \d+ s: created the cluster with the node manager-0; added the\s+ingress\.$/,
+  );
   // The lab's domain has no registrar.
   assert.doesNotMatch(screen, /warning: (?!ingress: example.org has no name servers)/);
 }
@@ -139,17 +143,6 @@ function screens(example: Example): Promise<void> {
   return showScreens(example, outcome => deploy(example, outcome, "--yes"));
 }
 
-async function replacement(example: Example): Promise<void> {
-  const { world, reader, swarm } = example;
-  // Each droplet of the example waits for these images.
-  await provideProxy(world, /jobs/);
-  await provide(world, "postgres", "17", /jobs/);
-  const pool = { count: 1, image: "debian-13-x64" };
-  await reader.configure({ workers: { jobs: pool } }, "prod");
-  await swarm("deploy --yes");
-  await reader.configure({ workers: { jobs: { ...pool, revision: 2 } } }, "prod");
-  assert.match(
-    await deploy(example, "succeeds"),
-    /creates Droplet swarm-jobs-0-2[^]*DELETES Droplet swarm-jobs-0[^]*yes\/no[^]*deleting Droplet/,
-  );
+function results(example: Example): Promise<void> {
+  return showResults(example, flags => deploy(example, "succeeds", flags));
 }

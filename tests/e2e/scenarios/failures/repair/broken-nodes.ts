@@ -33,7 +33,9 @@ async function isBroken(cluster: Cluster, name: string): Promise<void> {
 
 const healthyCluster: Case = async cluster => {
   const isUnchanged = await remember(cluster, nodesExcept(cluster), "tasks", "engine");
-  succeeds(await reconcile(cluster));
+  const reconciled = await reconcile(cluster);
+  succeeds(reconciled);
+  assert.match(reconciled.output, /\nDone in \d+ s: reconciled the nodes\.$/);
   await isUnchanged();
   await cluster.isClean();
   await hasCurrentTokens(cluster);

@@ -6,7 +6,7 @@ import type { Cluster } from "../../../status/cluster";
 import { subjectOf } from "./advice";
 import { hasCurrentTokens, isHealthy, onNode, SWARM_FOLDER } from "./cluster";
 import { inflict } from "./damage";
-import { followStatus, hasStep } from "./follow";
+import { followStatus, hasStep, outputOf } from "./follow";
 import { remember } from "./unchanged";
 import { reconcile, statusSays } from "./user";
 
@@ -22,6 +22,7 @@ async function recoverQuorum(cluster: Cluster): Promise<void> {
   const clusterId = world.output("clusterId");
   const rounds = await followStatus(cluster);
   assert.ok(hasStep(rounds, "generation"));
+  assert.match(outputOf(rounds), /^Done in \d+ s: recovered the swarm; repaired the nodes manager-/m);
   await isHealthy(cluster);
   await hasCurrentTokens(cluster);
   assert.equal(
