@@ -25,7 +25,7 @@ const CONDITION = /^(\d\. )?(if|otherwise)\b/i;
 /** Such advice applies only once another problem is gone. */
 const POSTPONED = /first fix what is reported/i;
 /** These commands only show something, so they repair nothing. */
-const SHOWS = /\b(nft list|journalctl)\b/;
+const SHOWS = /\b(nft list|journalctl|digitalocean-swarm logs)\b/;
 const NODE = /\b(?:manager|worker)-\d+\b/;
 
 /** Matches each phrase that asks for a step. The last alternative is a command, which may be meant for a node. */
