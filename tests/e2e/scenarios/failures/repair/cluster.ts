@@ -73,7 +73,7 @@ export async function moveData(world: World, service: string, node: string): Pro
 export const onNode = ({ world }: Cluster, name: string, script: string): Promise<string> =>
   must(world, world.node(name), script);
 
-/** Returns the cases, changed so that a case gets a new cluster if the case before has failed. */
+/** Returns the cases, changed so that each case begins with new tasks, and with a new cluster after a failure. */
 export function isolated(cases: Cases): Cases {
   const isolate =
     (name: string, run: Case): Case =>
@@ -84,6 +84,7 @@ export function isolated(cases: Cases): Cases {
         await world.clear();
         await create(cluster);
       }
+      await renewTasks(cluster);
 
       say(`     ${name}`);
       try {
@@ -95,6 +96,14 @@ export function isolated(cases: Cases): Cases {
       }
     };
   return Object.fromEntries(Object.entries(cases).map(([name, run]) => [name, isolate(name, run)]));
+}
+
+/** `status` reports a replica that three stops of Docker have ended within an hour, so the stops of cases must not add up. */
+async function renewTasks(cluster: Cluster): Promise<void> {
+  await cluster.world.onControl(
+    "docker service ls --quiet | xargs -n 1 -P 0 docker service update --force --quiet",
+  );
+  await cluster.becomesClean();
 }
 
 async function showJournals(world: World): Promise<void> {
