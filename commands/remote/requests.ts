@@ -14,6 +14,15 @@ export interface Origin {
   readonly isPending?: boolean;
 }
 
+/** A backup that a restore imports. */
+export interface Download {
+  readonly name: string;
+  /** A hostname, or empty to let the manager choose. */
+  readonly to: string;
+  /** In bytes. */
+  readonly size: number;
+}
+
 /** A request to the script on the manager. */
 export type Request =
   | { readonly action: "services" | "jobs" | "releases" | "look" | "status" | "publish" | "report-loss" }
@@ -33,7 +42,12 @@ export type Request =
       readonly prefix: string;
       readonly without: readonly string[];
     }
-  | { readonly action: "check-restore"; readonly names: readonly string[]; readonly places: Places }
+  | {
+      readonly action: "check-restore";
+      readonly names: readonly string[];
+      readonly places: Places;
+      readonly downloads: readonly Download[];
+    }
   | { readonly action: "stop-for-swap"; readonly places: Places }
   | { readonly action: "swap"; readonly swaps: readonly object[] }
   | { readonly action: "run"; readonly name: string; readonly force?: boolean }
@@ -55,7 +69,8 @@ export type Request =
   | { readonly action: "remove"; readonly name: string; readonly source: string }
   | { readonly action: "move"; readonly name: string; readonly to: string; readonly source: string }
   | { readonly action: "export"; readonly name: string; readonly source: string; readonly stop: boolean }
-  | { readonly action: "import"; readonly name: string; readonly to: string; readonly is_upload?: boolean }
+  | { readonly action: "import"; readonly name: string; readonly to: string; readonly is_upload: true }
+  | ({ readonly action: "import" } & Download)
   | {
       readonly action: "containers";
       readonly subjects: readonly object[];

@@ -171,12 +171,12 @@ export class FakeHost {
     return this.read("calls").split("\n").filter(Boolean);
   }
 
-  /** Holds the lock on the membership, like another script that does not end. */
-  public async heldLock(): Promise<this> {
+  /** Locks a file or folder, like another script that does not end. By default, that is the lock on the membership. */
+  public async heldLock(file = "lock"): Promise<this> {
     const holder = spawn("python3", [
       "-c",
-      "import fcntl, sys\nfile = open(sys.argv[1], 'w')\nfcntl.flock(file, fcntl.LOCK_EX)\nprint('held', flush=True)\nsys.stdin.read()",
-      this.path("lock"),
+      "import fcntl, os, sys\npath = sys.argv[1]\nfile = os.open(path, 0) if os.path.isdir(path) else open(path, 'w')\nfcntl.flock(file, fcntl.LOCK_EX)\nprint('held', flush=True)\nsys.stdin.read()",
+      this.path(file),
     ]);
     this.children.push(holder);
     await new Promise(resolve => holder.stdout.once("data", resolve));
@@ -202,31 +202,7 @@ export class FakeHost {
   public async bash(args: string[], input = "", env: Record<string, string> = {}): Promise<Outcome> {
     const child = spawn(path.join(this.bin, "bash"), args, {
       cwd: this.directory,
-      env: {
-        PATH: this.bin,
-        PYTHONPYCACHEPREFIX: path.join(__dirname, "../../node_modules/.cache/python"),
-        HOME: this.directory,
-        FAKE: this.directory,
-        DOCKER_SOCKET: this.path("socket"),
-        MARKER: this.path("marker"),
-        PROGRESS: this.path("progress"),
-        MEMBERSHIP: this.path("membership"),
-        DAEMON_JSON: this.path("daemon-root.json"),
-        WRITTEN: this.path("written"),
-        RECORDED: this.path("recorded"),
-        ABANDONED_LIST: this.path("abandoned"),
-        INITIALISING: this.path("initialising"),
-        FSTAB: this.path("fstab"),
-        CLOUD: this.path("cloud"),
-        TIMER_INPUTS: this.path("etc"),
-        UNITS: this.path("units"),
-        LOCK: this.path("lock"),
-        GOSSIP_PORT: await gossip(),
-        LOG: this.path("log"),
-        ROUTES: this.path("routes"),
-        PROC: this.path("proc"),
-        ...env,
-      },
+      env: { ...(await this.environment()), ...env },
     });
     this.running = child.pid;
     let stdout = "";
@@ -239,6 +215,34 @@ export class FakeHost {
       child.on("error", reject);
       child.on("close", code => resolve({ code: code ?? -1, stdout, stderr }));
     });
+  }
+
+  /** Returns the variables with which a script uses this host's files and fakes. */
+  public async environment(): Promise<Record<string, string>> {
+    return {
+      PATH: this.bin,
+      PYTHONPYCACHEPREFIX: path.join(__dirname, "../../node_modules/.cache/python"),
+      HOME: this.directory,
+      FAKE: this.directory,
+      DOCKER_SOCKET: this.path("socket"),
+      MARKER: this.path("marker"),
+      PROGRESS: this.path("progress"),
+      MEMBERSHIP: this.path("membership"),
+      DAEMON_JSON: this.path("daemon-root.json"),
+      WRITTEN: this.path("written"),
+      RECORDED: this.path("recorded"),
+      ABANDONED_LIST: this.path("abandoned"),
+      INITIALISING: this.path("initialising"),
+      FSTAB: this.path("fstab"),
+      CLOUD: this.path("cloud"),
+      TIMER_INPUTS: this.path("etc"),
+      UNITS: this.path("units"),
+      LOCK: this.path("lock"),
+      GOSSIP_PORT: await gossip(),
+      LOG: this.path("log"),
+      ROUTES: this.path("routes"),
+      PROC: this.path("proc"),
+    };
   }
 
   /** Kills the script that runs, with all that it has started. */

@@ -222,9 +222,10 @@ export class FakeServices {
 
   private ofStack(query: URLSearchParams): Service[] {
     const { label } = filtersOf(query);
-    return [...this.all.values()].filter(
-      ({ Spec }) => label?.includes(`${STACK_LABEL}=${Spec.Labels[STACK_LABEL] ?? ""}`) ?? true,
-    );
+    return [...this.all.values()].filter(({ Spec: { Labels } }) => {
+      const stack = `${STACK_LABEL}=${Labels[STACK_LABEL] ?? ""}`;
+      return label?.some(wanted => wanted === stack || wanted in Labels) ?? true;
+    });
   }
 
   private toRun(name: string): Task[] {

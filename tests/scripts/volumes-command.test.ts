@@ -6,6 +6,7 @@ import { DATA, PIN, records, ROWS, swarmWith } from "./data-host";
 import type { NodeState } from "./engine-objects";
 import { type FakeHost, SCRIPTS } from "./fake-host";
 import type { ServiceSpec, ServiceState } from "./fake-services";
+import { expectRefusal } from "./refusal";
 
 const MOVE = { action: "move", name: "shop_rows", to: "host-web-1", source: "" };
 
@@ -88,6 +89,8 @@ async function talk(host: FakeHost, request: object, ...words: string[]) {
   };
 }
 
+const refusalOf = async (host: FakeHost, request: object) => (await talk(host, request, "go", "done")).stderr;
+
 function withDatabase(constraints: string[] = [], nodes: Record<string, NodeState> = {}): FakeHost {
   const host = swarmWith({ "web-0": { labels: { [ROWS]: "here" } }, ...nodes });
   host.engine.specs.add("shop_db", { mounts: ["shop_rows"], constraints: [...constraints, PIN] });
@@ -157,8 +160,7 @@ test.each<[string, Record<string, NodeState>, object, RegExp]>([
   ["a node without the data", {}, { source: "host-manager-0" }, /host-manager-0 has no copy of shop_rows/],
 ])("a move is refused for %s", async (_, nodes, more, reason) => {
   const host = withDisks(withDatabase([], nodes), { "web-0": { content: "missing" } });
-  expect((await talk(host, { ...MOVE, ...more }, "go", "done")).stderr).toMatch(reason);
-  expect(host.engine.changes).toEqual([]);
+  await expectRefusal(host, reason, () => refusalOf(host, { ...MOVE, ...more }));
 });
 
 test.each<[string, Record<string, NodeState>]>([
@@ -211,7 +213,7 @@ test("readers, all replicas and the users of a shared tmpfs volume follow, and t
   addUser(host, "proxy", { mounts: [TMPFS], constraints: [shared] });
   expect((await talk(host, { action: "look" })).answers).toMatchObject([{ copies: [{ name: "shop_rows" }] }]);
   for (const request of [MOVE, EXPORT, IMPORT])
-    expect((await talk(host, { ...request, name: "sockets" })).stderr).toMatch(/is a tmpfs volume/);
+    await expectRefusal(host, /is a tmpfs volume/, () => refusalOf(host, { ...request, name: "sockets" }));
   expect((await talk(host, MOVE, "go", "done")).answers).toMatchObject([
     { names: ["shop_rows"] },
     { stopped: ["proxy", "shop_db", "web"] },
@@ -319,14 +321,11 @@ const AGAINST_MOVE: RefusalCase[] = [
 describe.each([
   ["a move", { ...MOVE, source: "host-web-0" }, [...AGAINST_BOTH, ...AGAINST_MOVE]],
   ["an export with --stop", { ...EXPORT, source: "host-web-0" }, AGAINST_BOTH],
-])("%s stops nothing", (_, request, cases) => {
+])("%s changes nothing", (_, request, cases) => {
   test.each(cases)("for %s", async (_name, arrange, reason) => {
     const host = withDatabase();
     arrange(host);
-    const tasks = host.engine.specs.tasks.map(({ ID }) => ID);
-    expect((await talk(host, request, "go", "done")).stderr).toMatch(reason);
-    expect(host.engine.specs.tasks.map(({ ID }) => ID)).toEqual(tasks);
-    expect(host.engine.changes.join()).not.toMatch(/update (shop_db|web|many|job|migrate)\b(?!-)/);
+    await expectRefusal(host, reason, () => refusalOf(host, request));
   });
 });
 
@@ -334,8 +333,9 @@ test("an export stops pinned services, and leaves an unpinned reader alone", asy
   const host = withDatabase();
   addUser(host, "pinned", { mounts: [READS], mode: replicas(2) });
   addUser(host, "loose", { mounts: [READS], constraints: [], on: ["web-0", "web-1"] });
-  expect((await talk(host, EXPORT, "done")).answers).toMatchObject([
-    { hold: { stopped: ["pinned", "shop_db"] } },
+  expect((await talk(host, EXPORT, "go", "done")).answers).toMatchObject([
+    { stopsServices: true },
+    { stopped: ["pinned", "shop_db"] },
   ]);
   expect(host.engine.specs.placesOf("pinned")).toEqual(["web-0", "web-0"]);
   expect(host.engine.specs.constraintsOf("loose")).toEqual([]);
@@ -369,8 +369,7 @@ test.each<[string, Partial<OnDisk>]>([
   ["is empty and in use", { content: "empty", ...writer("shop_db") }],
 ])("an import is refused if the volume %s", async (_, found) => {
   const host = withDisks(withDatabase(), { "web-0": found });
-  expect((await talk(host, IMPORT, "go", "done")).stderr).toMatch(/nothing is overwritten/);
-  expect(host.engine.changes).toEqual([]);
+  await expectRefusal(host, /nothing is overwritten/, () => refusalOf(host, IMPORT));
 });
 
 test("a volume with a template is exported by its real name", async () => {

@@ -1,7 +1,6 @@
 /** `volumes export` and `volumes import`, which write a tar archive to stdout and read one from stdin. */
-import { PassThrough, Readable, type Writable } from "node:stream";
-import { finished, pipeline } from "node:stream/promises";
-import { createGunzip } from "node:zlib";
+import { Readable, type Writable } from "node:stream";
+import { finished } from "node:stream/promises";
 
 import { CommandFailed, messageOf } from "../../common/process";
 import { nodeOf } from "../../pulumi/cluster";
@@ -11,14 +10,8 @@ import type { Session } from "../../remote/session";
 import { CONTROL } from "../../remote/ssh-files";
 import { ANONYMOUS, findAnonymous } from "./list";
 import { awaitStop, reportCompleted, type VolumeLock } from "./lock";
+import { openTar } from "./tar-input";
 import { archiveOutput, transfer } from "./transfer";
-
-/**
- * The length of the block of zero bytes at the end of every tar archive. The import checks for that block itself, because
- * tar accepts an archive that was truncated between two files.
- */
-const END_BYTES = 1024;
-const GZIP = Buffer.from([0x1f, 0x8b]);
 
 /** Options of `volumes export`. */
 export interface ExportOptions {
@@ -48,12 +41,14 @@ export async function exportData(
     hostname,
   };
 
-  const send = async (origin: Disk, writers: readonly string[], paused: readonly string[] = []) => {
+  const protectEarlierArchive = async (origin: Disk, when = "") => {
     if (earlier !== undefined && (await origin.run("first_file", name)) === "")
       throw new CommandFailed(
-        `${requested} on ${origin.name} has no files, and its export would replace ${earlier}, which has files. Nothing was exported. If you want an empty archive, export to another file`,
+        `${requested} on ${origin.name} has no files${when}, and its export would replace ${earlier}, which has files. Nothing was exported. If you want an empty archive, export to another file`,
       );
+  };
 
+  const send = async (origin: Disk, writers: readonly string[], paused: readonly string[] = []) => {
     if (writers.length > 0)
       report(
         `warning: ${writers.join(", ")} may write to ${requested} during the export. For a database, ${ANONYMOUS.test(name) ? "" : "add --stop or "}make a dump`,
@@ -76,6 +71,7 @@ export async function exportData(
   if (source && !(await isReadyInSwarm(session, source))) {
     const origin = new Disk(session, source);
     const writers = await writingContainers(origin, name);
+    await protectEarlierArchive(origin);
     report(
       `${origin.name} is not a ready node of the swarm, so ${requested} is read directly from that host's disk`,
     );
@@ -84,12 +80,17 @@ export async function exportData(
   }
 
   await Manager.with(session, { action: "export", name, source, stop }, async manager => {
-    const plan = await manager.response<{ from: string; writers: string[]; hold?: VolumeLock }>();
+    const plan = await manager.response<{ from: string; writers: string[]; stopsServices?: true }>();
     const origin = new Disk(session, plan.from);
-    // `hold` is set if the manager stops the services. They start again at `finish`.
-    if (plan.hold) await awaitStop(session, origin, [name], plan.hold);
+    await protectEarlierArchive(origin);
+    if (!plan.stopsServices) return send(origin, plan.writers);
+
+    // The manager stops the services after "go", and starts them again at `finish`.
+    await awaitStop(session, origin, [name], await manager.response<VolumeLock>("go"));
+    // A service may delete its last file, such as a lock file, when it stops.
+    await protectEarlierArchive(origin, " while its services are stopped");
     await send(origin, plan.writers);
-    if (plan.hold) await manager.finish();
+    await manager.finish();
   });
 }
 
@@ -123,6 +124,12 @@ async function writingContainers(origin: Disk, name: string): Promise<string[]> 
   return [...new Set(containers.filter(({ writes }) => writes).map(container => container.name))];
 }
 
+/** @throws CommandFailed unless new data can have this name. */
+export function requireDataName(name: string): void {
+  if (!/^(\/.|[a-z\d][\w.-]+$)/i.test(name))
+    throw new CommandFailed(`"${name}" is neither a path nor a volume's name, such as shop_rows`);
+}
+
 /**
  * Creates a volume or a path from a tar archive, optionally gzipped. The node label that records the data's location is
  * written only after the import is complete.
@@ -134,9 +141,7 @@ export async function importData(
   input: Readable,
 ): Promise<void> {
   const { cluster, report } = session;
-  if (!/^(\/.|[a-z\d][\w.-]+$)/i.test(name))
-    throw new CommandFailed(`"${name}" is neither a path nor a volume's name, such as shop_rows`);
-
+  requireDataName(name);
   const request = {
     action: "import",
     is_upload: true,
@@ -144,12 +149,15 @@ export async function importData(
     to: to === undefined ? "" : nodeOf(cluster, to).hostname,
   } as const;
 
+  // The manager checks twice: at once, and again after the wait for the archive, which may be long.
+  await Manager.request(session, request);
+  const archive = await openTar(input, report);
   await Manager.with(session, request, async manager => {
     // The manager chooses the node, prepares the import after "go", and records the data's location after "done".
     const plan = await manager.response<{ to: string }>();
     const target = new Disk(session, plan.to);
     reportCompleted(session, (await manager.response<Pick<VolumeLock, "completed">>("go")).completed);
-    const stdout = Readable.from(readCompleteTar(input), { objectMode: false });
+    const stdout = Readable.from(archive, { objectMode: false });
     const from = { stdout, done: finished(stdout), kill: () => void input.destroy() };
     await transfer(from, target.start("receive", name), bytes =>
       report(`importing ${name} to ${target.name}: ${bytes}`),
@@ -161,25 +169,5 @@ export async function importData(
 
     await manager.response("done");
     report(`${name} is on ${target.name}`);
-  });
-}
-
-/** Yields the bytes of a tar archive, decompressed if it is gzipped. @throws CommandFailed if the archive is truncated. */
-async function* readCompleteTar(input: Readable): AsyncGenerator<Buffer> {
-  const chunks = input[Symbol.asyncIterator]() as NodeJS.AsyncIterator<Buffer, undefined>;
-  const { value: first = Buffer.alloc(0) } = await chunks.next();
-  const plain = first.subarray(0, GZIP.length).equals(GZIP) ? createGunzip() : new PassThrough();
-  plain.write(first);
-
-  // Errors can be ignored here, because the loop below throws them too.
-  pipeline(chunks, plain).catch(() => undefined);
-  let end: Buffer = Buffer.alloc(0);
-  for await (const chunk of plain as AsyncIterable<Buffer>) {
-    end = Buffer.concat([end, chunk.subarray(-END_BYTES)]).subarray(-END_BYTES);
-    yield chunk;
-  }
-  if (!end.equals(Buffer.alloc(END_BYTES)))
-    throw new CommandFailed(
-      "stdin is not a complete tar archive, plain or gzipped. Check the file with `tar -tf`",
-    );
+  }).finally(() => input.destroy());
 }

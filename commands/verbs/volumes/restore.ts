@@ -5,7 +5,9 @@ import type { Copy } from "../../inspect/data";
 import { hostsOf, nodeOf } from "../../pulumi/cluster";
 import { Disk } from "../../remote/disk";
 import { Manager } from "../../remote/manager";
+import type { Download } from "../../remote/requests";
 import type { Session } from "../../remote/session";
+import { requireDataName } from "./archive";
 import { type Backup, type BackupList, formatSize, listBackups } from "./backups";
 import {
   backupWarnings,
@@ -38,6 +40,14 @@ const isLiveCopyOf = (name: string) => (copy: Copy) =>
   ["current", "held"].includes(copy.state) &&
   (copy.name === name || Object.values(copy.patterns ?? {}).some(pattern => new RegExp(pattern).test(name)));
 
+const hasNestedPath = ({ name }: Item, items: readonly Item[]) =>
+  items.some(other => isInside(other.name, name));
+
+function innermostFirst(items: readonly Item[]): Item[] {
+  const depth = ({ name }: Item) => name.split("/").length;
+  return [...items].sort((a, b) => depth(b) - depth(a));
+}
+
 /**
  * Restores the named volumes and paths, each from the newest backup that the options allow.
  * @param words - The names, optionally followed by the node to restore to.
@@ -55,6 +65,7 @@ export async function restore(
     throw new CommandFailed(
       `--as takes one volume and an optional node, but ${names.at(-1) ?? ""} is not a node. Restore each volume with a separate command`,
     );
+  if (options.as !== undefined) requireDataName(options.as);
 
   const list = await listBackups(session, names, options.prefix);
   if (list.errors.length > 0) throw new CommandFailed(list.errors.join("\n"));
@@ -64,7 +75,7 @@ export async function restore(
     name: options.as ?? name,
     to: node?.hostname ?? "",
   }));
-  await new Restore(session, list, options).run(items);
+  await new Restore(session, list, options).run(items, { needsAll: true });
 }
 
 /** Restores all data that has a backup and that no node has. */
@@ -98,7 +109,7 @@ export async function restoreMissing(session: Session, options: RestoreOptions):
 
   if (items.length > 0)
     await new Restore(session, list, options)
-      .run(items)
+      .run(items, { needsAll: false })
       .catch((error: unknown) => errors.push(messageOf(error)));
   else if (options.at !== undefined)
     errors.push("nothing was restored: name the volumes whose files you want to replace");
@@ -116,8 +127,10 @@ class Restore {
   /**
    * Restores the items, after printing warnings and prompting before any files are replaced. Existing data is
    * replaced first, so that a service that waits for missing data starts with all its data restored.
+   * @param needsAll - Whether missing data that cannot be restored refuses the whole restore. Otherwise the other
+   * items are still restored.
    */
-  public async run(items: readonly Item[]): Promise<void> {
+  public async run(items: readonly Item[], { needsAll }: { readonly needsAll: boolean }): Promise<void> {
     const { session, list, options } = this;
     const { copies, missed } = await inspectData(session);
     // Plan a swap, which replaces existing files with a backup, for each item that a node already has.
@@ -133,11 +146,15 @@ class Restore {
       );
     }
     const names = items.map(({ name }) => name);
-    // Tell the user how the restore affects the services, and ask for confirmation.
+    const awaited = missed.map(({ name }) => name);
+    const missing = items.filter(item => !swaps.some(({ name }) => name === item.name));
+
+    // Let the manager check every step, tell the user how the restore affects the services, and ask for confirmation.
     const effects = await Manager.request<Effects>(session, {
       action: "check-restore",
       names,
       places: namesByHostname(swaps),
+      downloads: this.downloadsOf(swaps, needsAll ? missing : [], awaited),
     });
     const warnings = [
       ...items.flatMap(({ backup }) => backupWarnings(list, backup, options)),
@@ -151,17 +168,12 @@ class Restore {
     if (swaps.length > 0 && !options.yes && !(await confirm()))
       throw new CommandFailed("nothing was restored");
 
-    const missing = items.filter(item => !swaps.some(({ name }) => name === item.name));
     // Restore. `contents` describes each volume's state, and is printed if the restore stops early.
     await reportingContents(session, async contents => {
       for (const { name } of swaps) contents.set(name, "is unchanged");
       for (const { name } of missing) contents.set(name, "is not restored");
       if (swaps.length > 0) await replaceData(session, swaps, options, contents);
-      await this.restoreAbsentData(
-        missing,
-        missed.map(({ name }) => name),
-        contents,
-      );
+      await this.restoreAbsentData(missing, awaited, contents);
     });
     reportMigrations(session, effects);
   }
@@ -197,6 +209,44 @@ class Restore {
 
     const [hostname = overlapping?.hostname] = hostsWithData;
     return hostname ? [await planSwap(new Disk(this.session, hostname), backup, name, copies)] : [];
+  }
+
+  /**
+   * Returns the imports that a restore will request, in their order. Leaves out a missing path that contains another
+   * item, because that path is planned only once the nested path is restored.
+   */
+  private downloadsOf(
+    swaps: readonly Swap[],
+    missing: readonly Item[],
+    awaited: readonly string[],
+  ): Download[] {
+    const hostByFormerNode = new Map<string, string>();
+    return [
+      ...swaps.map(({ kept, disk, backup }) => ({ name: kept, to: disk.hostname, size: backup.size })),
+      ...innermostFirst(missing)
+        .filter(item => !hasNestedPath(item, missing))
+        .map(item => {
+          const to = this.hostFor(item, awaited, hostByFormerNode);
+          if (to) hostByFormerNode.set(item.backup.node, to);
+          return { name: item.name, to, size: item.backup.size };
+        }),
+    ];
+  }
+
+  /**
+   * Returns the hostname of the node for data that no node has, or an empty string to let the manager choose. Prefers
+   * the user's node, then the node that got the former node's other data, and then the node with the former node's name.
+   */
+  private hostFor(
+    { backup, name, to }: Item,
+    awaited: readonly string[],
+    hostByFormerNode: ReadonlyMap<string, string>,
+  ): string {
+    if (to || awaited.includes(name)) return to;
+    const sameNamedHost = this.options.as
+      ? undefined
+      : this.session.cluster.nodes.find(node => node.name === backup.node)?.hostname;
+    return hostByFormerNode.get(backup.node) ?? sameNamedHost ?? "";
   }
 
   /** Returns a warning if the restore would leave a service with volumes from different points in time. */
@@ -244,19 +294,14 @@ class Restore {
     const { session, options } = this;
     const errors: string[] = [];
     const hostByFormerNode = new Map<string, string>();
-    const depth = ({ name }: Item) => name.split("/").length;
-    for (const item of [...items].sort((a, b) => depth(b) - depth(a))) {
+    for (const item of innermostFirst(items)) {
       const { backup, name } = item;
-      // Prefer the user's node, then the node that got the former node's other data, then its namesake.
-      const sameNamedHost = options.as
-        ? undefined
-        : session.cluster.nodes.find(node => node.name === backup.node)?.hostname;
-      const to =
-        item.to || (awaited.includes(name) ? "" : (hostByFormerNode.get(backup.node) ?? sameNamedHost ?? ""));
+      const to = this.hostFor(item, awaited, hostByFormerNode);
       try {
         // Restoring a nested path has already created its parent, whose files must then be replaced.
-        const hasNestedPath = items.some(other => isInside(other.name, name));
-        const swaps = hasNestedPath ? await this.planSwapFor(item, (await inspectData(session)).copies) : [];
+        const swaps = hasNestedPath(item, items)
+          ? await this.planSwapFor(item, (await inspectData(session)).copies)
+          : [];
         if (swaps.length > 0) await replaceData(session, swaps, options, contents);
         else {
           const partial = `may hold a part of ${backupTitle(backup)}, which no service will use. Run the restore again`;

@@ -97,7 +97,7 @@ export function download(
   { prefix = "", without = [] }: RestoreOptions & { readonly without?: readonly string[] },
   onStart: () => void,
 ): Promise<string> {
-  return Manager.with(session, { action: "import", name, to }, async manager => {
+  return Manager.with(session, { action: "import", name, to, size: backup.size }, async manager => {
     const node = nodeOf(session.cluster, (await manager.response<{ to: string }>()).to);
     onStart();
     reportCompleted(session, (await manager.response<Pick<VolumeLock, "completed">>("go")).completed);

@@ -12,9 +12,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from backups import BackupError
-from backups.freeze import MIB, SPARE_BYTES
+from backups.freeze import SPARE_BYTES
 from backups.restic import Repository
 from backups.sources import path_of, writers_of
+from backups.space import shortage_message
 from model.mounts import is_path
 from shared.engine import ask
 
@@ -90,12 +91,9 @@ def download(
     else:
         # An older restic writes sparse files at their full length.
         size = max(size, json.loads(repository.run("stats", "--json", *flags, snapshot))["total_size"])
-    needed, free_at_start = size + min(size, SPARE_BYTES), shutil.disk_usage(staging.parent).free
-    if needed > free_at_start:
-        raise BackupError(
-            f"{name} needs {needed // MIB} MiB, and its disk has {free_at_start // MIB} MiB free."
-            " Free some space on that disk"
-        )
+    free_at_start = shutil.disk_usage(staging.parent).free
+    if message := shortage_message(name, size, free_at_start):
+        raise BackupError(message)
 
     # The size is an estimate, and the applications use the disk too.
     least_free_bytes, reported_at = min(SPARE_BYTES, (free_at_start - size) // 2), time.monotonic()

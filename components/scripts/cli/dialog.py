@@ -7,7 +7,7 @@ import sys
 from contextlib import suppress
 from typing import NoReturn
 
-from shared.engine import Json
+from shared.engine import Json, Updates
 
 # The prefix of this script's messages.
 COMMAND = "manager"
@@ -18,6 +18,13 @@ SILENCE_SECONDS = 60
 
 class Refusal(Exception):
     """The request cannot be carried out. The message says why, and what to do."""
+
+
+def begin_changes() -> None:
+    """Ends a command's checks, and allows updates of nodes, services and the swarm. An earlier update raises
+    an error, because a refused command must change nothing. Put every check and every question, including
+    those of the CLI, before this call."""
+    Updates.are_allowed = True
 
 
 def reply(response: Json) -> None:

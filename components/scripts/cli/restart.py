@@ -45,7 +45,9 @@ def restart(name: str, address: str, http_ranges: Sequence[Sequence[int]], force
 
         if not force:
             refuse_to_drop_files(stack.swarm, service)
-        error = replace_tasks(stack, lock, service)
+
+        stack = stack.begin_changes(defaults)
+        error = replace_tasks(stack, lock, stack.swarm.services.get(name, service))
         reply({"error": error, "hasHealthCheck": service.spec.waits_until_ready})
 
 

@@ -7,12 +7,12 @@ from dataclasses import replace
 from threading import Lock, Thread
 from typing import IO, Optional
 
-from cli.dialog import COMMAND, Refusal, reply
+from cli.dialog import COMMAND, Refusal, begin_changes, reply
 from client.inspect import list_objects, tasks_of_services
 from client.logs import LOG_SECONDS
 from client.parse import parse_services
 from client.update import update_service
-from jobs.runs import NO_STATUS, finish_runs, inspect_jobs, job_of, outcome_of, settled, start
+from jobs.runs import NO_STATUS, ended_task, finish_runs, inspect_jobs, job_of, outcome_of, settled, start
 from model.service import Lifecycle, Service, State, Task
 from model.spec import Restart, Scale, ServiceSpec
 from release.attempt import is_rejected
@@ -92,6 +92,8 @@ def run_one_off(service: Service) -> None:
             f"{name} has several tasks, and `run` follows only one task. To run the one-off again, change"
             " its image, command or environment in the compose file, and deploy"
         )
+
+    begin_changes()
     update_service(COMMAND, service.id, spec_for_one_more_run)
 
     def tasks() -> Optional[Sequence[Task]]:
@@ -120,12 +122,18 @@ def spec_for_one_more_run(spec: ServiceSpec) -> ServiceSpec:
 
 def run_job(name: str) -> None:
     """Starts a run of a job, streams its log to the CLI, and replies with its exit status."""
+    job = job_of(inspect_jobs(COMMAND), name)
+    if not job.triggers.manual:
+        raise Refusal(f"{name} has `manual: false` in its `triggers`, so only its schedule starts it")
+    if settled(job, time.time()).started and not ended_task(job.run):
+        raise already_running_error(name)
+
+    begin_changes()
     finish_runs(COMMAND)
     job = job_of(inspect_jobs(COMMAND), name)
     now = time.time()
     history = settled(job, now)
-    if not job.triggers.manual:
-        raise Refusal(f"{name} has `manual: false` in its `triggers`, so only its schedule starts it")
+    # The schedule may have started a run meanwhile.
     if history.started:
         raise already_running_error(name)
     start(COMMAND, job, replace(history, started=now))

@@ -10,8 +10,8 @@ from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 from typing import Optional
 
-from cli.dialog import COMMAND, Refusal, keep_waiting, reply
-from client.inspect import inspect_networks, inspect_swarm, list_objects, poll_stack
+from cli.dialog import COMMAND, Refusal, begin_changes, keep_waiting, reply
+from client.inspect import inspect_networks, inspect_swarm, list_objects
 from deploy.apply.client import StackClient
 from deploy.apply.extra_replica import remove_extra_replicas
 from deploy.apply.locks import DeploymentLock, SwarmLock, return_to_user
@@ -33,7 +33,7 @@ from release.attempt import AttemptStore
 from release.history import read_releases
 from release.record import ReleaseRecord, Settings
 from shared.locks import try_lock
-from shared.service_labels import ROUTES_LABEL
+from shared.service_labels import EXTRA_REPLICA_LABEL, ROUTES_LABEL
 
 HEARTBEAT_SECONDS = 60
 # A command locks this file too, so that `rollback` can tell it from a deployment.
@@ -56,9 +56,8 @@ class LiveStack:
         """Locks the stack, so that deployments wait until this script exits. With a `takeover_reason`, first
         stops a running deployment, which reports that reason.
 
-        Raises a Refusal if another command is changing the stack. Also takes the swarm-wide lock, keeps the
-        image store from deleting files, and removes the temporary replicas that an interrupted deployment has
-        left."""
+        Raises a Refusal if another command is changing the stack. Also takes the swarm-wide lock, and keeps
+        the image store from deleting files."""
         if not try_lock(os.open(COMMAND_LOCK, os.O_RDONLY | os.O_CREAT, 0o600)):
             raise being_changed(self.request.name)
 
@@ -70,8 +69,19 @@ class LiveStack:
         return_to_user(Path("../.deploying"))
         if store.is_installed():
             store.keep_files(COMMAND)
-        remove_extra_replicas(self.console, poll_stack(COMMAND, self.request.name)[0])
         return lock
+
+    def begin_changes(self, defaults: Optional[Settings] = None) -> "LiveStack":
+        """Ends the command's checks, and removes the temporary replicas that an interrupted deployment has
+        left. Returns the stack's state afterwards. Call this with the stack's lock.
+
+        defaults: as for `inspect_stack`."""
+        begin_changes()
+        services = self.swarm.services_of(self.request.name).values()
+        if not any(EXTRA_REPLICA_LABEL in service.spec.labels for service in services):
+            return self
+        remove_extra_replicas(self.console, self.swarm)
+        return inspect_stack(self.request.name, defaults)
 
     def run(self, lock: DeploymentLock, plan: Plan, images: Mapping[str, ImageConfig]) -> Outcome:
         """Applies and verifies a plan as a deployment does, prints any error, and returns the outcome."""

@@ -25,26 +25,35 @@ def prepare_drain(who: str, node_ids: Collection[str], seconds: int) -> list[str
 
     seconds: the time limit for each step.
     """
-    swarm = inspect_swarm(who)
     # Undo a pause that an interrupted run left behind.
-    for node in swarm.nodes:
+    for node in inspect_swarm(who).nodes:
         if PAUSED_LABEL in node.labels and node.id in node_ids:
             change_node(who, node.id, without_drain_pause)
 
+    return await_one_offs(who, node_ids, seconds) or relocate_services(who, node_ids, seconds)
+
+
+def await_one_offs(who: str, node_ids: Collection[str], seconds: int) -> list[str]:
+    """Waits for the one-offs on these nodes to finish, and changes nothing. Returns a message for each
+    one-off that is still running after `seconds`."""
+    swarm = inspect_swarm(who)
     if names := services_to_wait_for(swarm, node_ids):
         what = f"{', '.join(names)} to finish"
         say(who, f"waits up to {seconds} s for {what}")
         wait_until(who, seconds, what, lambda: not services_to_wait_for(inspect_swarm(who), node_ids))
         swarm = inspect_swarm(who)
 
-    if names := one_offs_running_on(swarm, node_ids):
-        return [
-            f"{name} is a one-off that is still running, and a drain would kill it (wait until it has"
-            f" finished, or stop it with 'docker service rm {name}' on a manager)"
-            for name in names
-        ]
+    return [
+        f"{name} is a one-off that is still running, and a drain would kill it (wait until it has"
+        f" finished, or stop it with 'docker service rm {name}' on a manager)"
+        for name in one_offs_running_on(swarm, node_ids)
+    ]
 
-    services = services_to_relocate(swarm, node_ids)
+
+def relocate_services(who: str, node_ids: Collection[str], seconds: int) -> list[str]:
+    """Moves the services that can start on another node before they stop. Returns a message for each service
+    that has not started within `seconds`, and stays on its node."""
+    services = services_to_relocate(inspect_swarm(who), node_ids)
     if not services:
         return []
     with nodes_paused(who, node_ids):

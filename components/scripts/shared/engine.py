@@ -33,10 +33,19 @@ class EngineError(Exception):
         self.passes = re.search(PASSING, message) is not None
 
 
+class Updates:
+    """Whether this process may update a node, a service or the swarm. See `begin_changes` in
+    cli/dialog.py."""
+
+    are_allowed = True
+
+
 def ask(
     method: str, path: str, body: Optional[Json] = None, headers: Optional[Json] = None, **query: Any
 ) -> Any:
     """Returns the engine's answer. A path without a version uses the newest API of the engine."""
+    if not Updates.are_allowed and re.fullmatch(r"/(swarm|(nodes|services)/[^/]+)/update", path):
+        raise RuntimeError(f"{path} was requested while the command may still be refused. This is a bug")
     content = b"" if body is None else json.dumps(body).encode()
     head = f"{method} {path}?{urllib.parse.urlencode(query)} HTTP/1.0\r\nContent-Type: application/json\r\n"
     head += "".join(f"{key}: {value}\r\n" for key, value in (headers or {}).items())

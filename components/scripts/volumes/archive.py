@@ -1,11 +1,13 @@
 """Runs the preflight checks of `volumes export` and `volumes import`, and updates the nodes' data labels."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from typing import Optional
 
-from cli.dialog import COMMAND, Refusal, expect, reply
+from backups.space import shortage_message
+from cli.dialog import COMMAND, Refusal, begin_changes, expect, reply
 from data.abandoned import unmark_copies
-from data.inventory import take_inventory
+from data.inventory import Inventory, take_inventory
 from data.pins import pin_services
 from model.copy import Copy, CopyState
 from model.labels import IMPORTED_LABEL
@@ -19,7 +21,7 @@ from shared.swarm import membership_lock
 from volumes import preflight
 from volumes.disks import Content, OnDisk, inspect_disk
 from volumes.find_nodes import LIST_ADVICE, find_node, find_origin, refuse_tmpfs
-from volumes.group import group_to_export, pinned_group
+from volumes.group import Group, group_to_export, pinned_group
 from volumes.lock import prepare_to_stop, restart, services_stopped
 
 
@@ -27,7 +29,7 @@ def export(name: str, source: str, stop: bool) -> None:
     """Tells the CLI which node has the volume or path `name`, so that the CLI can download it.
 
     source: the hostname of the node to read from, or empty to find that node.
-    stop: whether to stop the services that use the data until the CLI reports that it is done.
+    stop: whether to stop the services that use the data, from the CLI's "go" until its "done".
     """
     if not stop:
         node, on_disk = find_copy_to_export(take_inventory(COMMAND).swarm, name, source)
@@ -47,8 +49,12 @@ def export(name: str, source: str, stop: bool) -> None:
         )
 
         if group.running_servers:
+            reply({"from": node.hostname, "writers": [], "stopsServices": True})
+            expect("go")
+
+            begin_changes()
             with services_stopped(inventory, group) as volume_lock:
-                reply({"from": node.hostname, "writers": [], "hold": volume_lock.announcement})
+                reply(volume_lock.announcement)
                 expect("done")
             return
     reply({"from": node.hostname, "writers": []})
@@ -111,43 +117,64 @@ def find_copy_to_export(swarm: Swarm, name: str, source: str) -> tuple[Node, OnD
     return node, on_disk
 
 
-def receive(name: str, to: str, is_upload: bool = False) -> None:
+@dataclass(frozen=True)
+class ImportPlan:
+    target: Node
+    on_disk: OnDisk
+    # For each empty copy that the import replaces, the services that are pinned to that copy.
+    groups: Sequence[Group]
+
+
+def plan_import(inventory: Inventory, name: str, to: str, size: int) -> ImportPlan:
+    """Chooses the node for an import, or raises a Refusal. The arguments are those of `receive`."""
+    swarm = inventory.swarm
+    if any(name in service.spec.in_memory for service in swarm.users(name)):
+        refuse_tmpfs(swarm, name)
+
+    replaced = replaced_copies(swarm, name)
+    # Change the node labels of the copies that the import replaces, but only in memory until the import
+    # is complete. `missing_data` then includes the services that used those copies, so that they
+    # are pinned to the imported data.
+    for node, copy in replaced.items():
+        inventory.set_copies(node, {name: copy})
+
+    # Choose the node, and refuse to overwrite files that are still needed.
+    target = find_node(swarm, to) if to else choose_import_node(swarm, inventory.swarm, name)
+    should_measure = size > 0
+    on_disk = inspect_disk(target, [name], should_measure)[name]
+    is_leftover = target.has_leftover(name) and on_disk.content is Content.FILES
+    if on_disk.writers:
+        raise Refusal(
+            f"{on_disk.writers[0].title} writes to {name} on {target.title}. Stop"
+            f" {on_disk.writers[0].title} first"
+        )
+    if not on_disk.is_vacant and not is_leftover:
+        raise Refusal(preflight.existing_files_message(target, name))
+    if message := shortage_message(f"{name} on {target.title}", size, on_disk.available):
+        raise Refusal(message)
+
+    groups = [pinned_group(swarm, node, name) for node, copy in replaced.items() if copy is None]
+    preflight.refuse_if_any(*(preflight.reasons_not_to_stop(swarm, group) for group in groups))
+    return ImportPlan(target, on_disk, groups)
+
+
+def receive(name: str, to: str, is_upload: bool = False, size: int = 0) -> None:
     """Runs the manager's side of an import into the volume or path `name`. Chooses a node, waits for the CLI
     to copy the files, and labels the node, so that the services that need the data start there.
 
     to: the hostname of the target node, or empty to choose a node.
     is_upload: true for a user's archive, and false for a restored backup.
+    size: the bytes of a backup, or 0 for an archive, whose size is unknown.
     """
     with membership_lock(COMMAND):
         inventory = take_inventory(COMMAND)
         swarm = inventory.swarm
-        if any(name in service.spec.in_memory for service in swarm.users(name)):
-            refuse_tmpfs(swarm, name)
-
-        replaced = replaced_copies(swarm, name)
-        # Change the node labels of the copies that the import replaces, but only in memory until the import
-        # is complete. `missing_data` then includes the services that used those copies, so that they
-        # are pinned to the imported data.
-        for node, copy in replaced.items():
-            inventory.set_copies(node, {name: copy})
-
-        # Choose the node, and refuse to overwrite files that are still needed.
-        target = find_node(swarm, to) if to else choose_import_node(swarm, inventory.swarm, name)
-        on_disk = inspect_disk(target, [name])[name]
-        is_leftover = target.has_leftover(name) and on_disk.content is Content.FILES
-        if on_disk.writers:
-            raise Refusal(
-                f"{on_disk.writers[0].title} writes to {name} on {target.title}. Stop"
-                f" {on_disk.writers[0].title} first"
-            )
-        if not on_disk.is_vacant and not is_leftover:
-            raise Refusal(preflight.existing_files_message(target, name))
-        groups = [pinned_group(swarm, node, name) for node, copy in replaced.items() if copy is None]
-        preflight.refuse_if_any(*(preflight.reasons_not_to_stop(swarm, group) for group in groups))
-
+        plan = plan_import(inventory, name, to, size)
+        target, groups = plan.target, plan.groups
         reply({"to": target.hostname})
         expect("go")
 
+        begin_changes()
         # Stop the services of the replaced copies, and mark the new copy as incomplete during the transfer.
         fresh_inventory = take_inventory(COMMAND)
         completed = [service for group in groups for service in prepare_to_stop(fresh_inventory, group)]

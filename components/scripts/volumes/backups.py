@@ -13,7 +13,7 @@ from backups.plan import make_plan, publish_plan
 from backups.restic import Repository
 from backups.restore import Swap, restore, swap_all
 from backups.settings import load_settings
-from cli.dialog import COMMAND, reply
+from cli.dialog import COMMAND, begin_changes, reply
 from client.parse import iso_time
 from data.contents import RESTORED, add_incomplete_jobs, read_outcomes, record_origin
 from data.inventory import take_inventory
@@ -147,6 +147,8 @@ def record_origins(origins: Sequence[Json]) -> None:
     former_jobs = {
         entry["name"]: find_incomplete_jobs(outcomes_for(outcomes, entry["name"])) for entry in origins
     }
+
+    begin_changes()
     for entry in origins:
         incomplete_jobs = entry.get("doubts", [])
         if incomplete_jobs and "spare" in entry:

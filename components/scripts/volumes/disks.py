@@ -53,6 +53,11 @@ class OnDisk:
         return self.content in (Content.MISSING, Content.EMPTY) and not self.writers
 
     @property
+    def available(self) -> int:
+        """The bytes that new files may use, once they have replaced the measured files."""
+        return self.free + (self.size or 0)
+
+    @property
     def writers(self) -> Sequence[Container]:
         return [container for container in self.containers if container.writes]
 

@@ -1,7 +1,7 @@
 """The manager's part of `volumes remove`."""
 
 from backups.history import record_deletions
-from cli.dialog import COMMAND, Refusal, expect, reply
+from cli.dialog import COMMAND, Refusal, begin_changes, expect, reply
 from data.abandoned import unmark_copies
 from data.inventory import take_inventory
 from model.swarm import titles
@@ -37,6 +37,8 @@ def remove(name: str, source: str) -> None:
 
         reply({"from": node.hostname})
         expect("done")
+
+        begin_changes()
         inventory.set_copies(node, {name: None}).save()
         if not copy.is_current:
             # A new copy on this node may get the same ID, and must not inherit the mark.

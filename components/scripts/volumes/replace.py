@@ -1,10 +1,12 @@
 """The manager's part of a restore that replaces files: it stops all their services at once for the swap."""
 
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, replace
 
-from cli.dialog import COMMAND, expect, reply
+from backups.space import shortage_message
+from cli.dialog import COMMAND, Refusal, begin_changes, expect, reply
 from client.update import update_service
 from data.abandoned import unmark_copies
 from data.inventory import Inventory, take_inventory
@@ -18,9 +20,11 @@ from model.volume_templates import template_of
 from release.attempt import is_rejected
 from release.history import read_releases
 from release.record import pre_start_of
+from shared.engine import Json
 from shared.service_labels import PRE_START_LABEL
 from shared.swarm import membership_lock
 from volumes import preflight
+from volumes.archive import plan_import
 from volumes.disks import Content, inspect_disk
 from volumes.find_nodes import find_node
 from volumes.group import Group, users_of
@@ -105,15 +109,37 @@ def checked_users(swarm: Swarm, places: Places) -> list[Users]:
     return users_per_node
 
 
-def check(names: Sequence[str], places: Places) -> None:
+def check_downloads(swarm: Swarm, downloads: Sequence[Json]) -> None:
+    """Raises a Refusal unless all downloads of a restore can be imported, one after another.
+
+    downloads: the arguments `name`, `to` and `size` of each import.
+    """
+    inventory = Inventory(COMMAND, swarm)
+    # The bytes that earlier downloads use, by node and file system.
+    used: Counter[tuple[str, str]] = Counter()
+    for download in downloads:
+        name, size = download["name"], download["size"]
+        plan = plan_import(inventory, name, download["to"], size)
+        disk = (plan.target.id, plan.on_disk.file_system)
+        title = f"the restore on {plan.target.title}"
+        if message := shortage_message(title, used[disk] + size, plan.on_disk.available):
+            raise Refusal(message)
+
+        used[disk] += size - (plan.on_disk.size or 0)
+        inventory.label_imported_copy(plan.target, name)
+
+
+def check(names: Sequence[str], places: Places, downloads: Sequence[Json]) -> None:
     """Refuses a restore that is bound to fail. Otherwise sends the CLI the related data that is not restored,
     and the one-offs and `pre_start` hooks of the affected stacks.
 
     names: all data to restore.
     places: the data whose existing files are replaced, by hostname.
+    downloads: as for `check_downloads`.
     """
     swarm = take_inventory(COMMAND).swarm
     checked_users(swarm, places)
+    check_downloads(swarm, downloads)
 
     writers = {service.name: service for name in names for service in swarm.writers(name)}.values()
     stacks = {service.spec.stack for service in writers if not service.spec.defines_job} - {""}
@@ -157,6 +183,8 @@ def stop_for_swap(places: Places) -> None:
     with membership_lock(COMMAND):
         inventory = take_inventory(COMMAND)
         users_per_node, announcements = checked_users(inventory.swarm, places), {}
+
+        begin_changes()
         with ExitStack() as stack:
             for users in users_per_node:
                 announcement = stack.enter_context(services_stopped(inventory, users.group)).announcement

@@ -70,6 +70,8 @@ export async function startsOnNoAbandonedCopy(world: World, cluster: object): Pr
   assert.doesNotMatch(await stack.deploy(file()), /abandoned/);
   assert.equal(await read(), "current");
 
+  await refusedMoveStartsNothing(stack);
+
   let refusal = await loseCurrentCopy();
   await command(world, advised(refusal, /(volumes import \S+ \S+) </), 0, { input: archive });
   await stack.deploy(file());
@@ -91,6 +93,52 @@ export async function startsOnNoAbandonedCopy(world: World, cluster: object): Pr
   await command(world, `${advised(refusal, /(volumes remove \S+ --from \S+)/)} --yes`);
 }
 
+/** Lets the database wait for its current copy, and moves the abandoned copy to a node that lacks space. */
+async function refusedMoveStartsNothing(stack: DirectStack): Promise<void> {
+  const { world } = stack;
+  const label = "digitalocean-swarm.data.volume.again_rows";
+  const { nodeId } = world.node("worker-1");
+  const copyId = await world.onControl(
+    `docker node inspect --format '{{index .Spec.Labels "${label}"}}' ${nodeId}`,
+  );
+  const folder = "/var/lib/docker/volumes/again_rows/_data";
+
+  // Without this label, the service waits as it does after the loss of its node.
+  await world.onControl(`docker node update --label-rm ${label} ${nodeId}`);
+  await world.eventually(60, "the database to wait for a node", async () => {
+    assert.deepEqual(await stack.containers("db"), []);
+    assert.match(await world.onControl("docker service ps again_db"), /Pending/);
+  });
+  await world.onControl(`docker volume create again_rows && mount -t tmpfs -o size=1m small ${folder}`);
+
+  await changesNothing(world, async () =>
+    assert.match(
+      await command(world, "volumes move again_rows manager-0 --from worker-0", 2),
+      /nothing was stopped or copied[^]*has 1 MiB free/,
+    ),
+  );
+  assert.deepEqual(await stack.containers("db"), []);
+
+  await world.onControl(`umount ${folder} && docker volume rm again_rows`);
+  await world.onControl(`docker node update --label-add ${label}=${copyId} ${nodeId}`);
+  assert.equal(await stack.exec("db", "cat /data/file"), "current");
+}
+
+/** Asserts that `refused` leaves the nodes' labels, and the database's spec and tasks, as they are. */
+async function changesNothing(world: World, refused: () => Promise<void>): Promise<void> {
+  const state = () =>
+    world.onControl(
+      [
+        "docker node inspect --format '{{json .Spec}}' $(docker node ls --quiet)",
+        "docker service inspect --format '{{json .Spec}}' again_db",
+        "docker service ps --format '{{.ID}} {{.Node}} {{.DesiredState}}' again_db",
+      ].join(" && "),
+    );
+  const before = await state();
+  await refused();
+  assert.equal(await state(), before);
+}
+
 /** Saves the abandoned copy as advised, and then exports the empty current copy to the same file. */
 async function keepsEarlierArchive(world: World, saving: string): Promise<void> {
   assert.ok(world.driver instanceof CliDriver);
@@ -105,7 +153,18 @@ async function keepsEarlierArchive(world: World, saving: string): Promise<void> 
   assert.equal(saved.exitCode, 0, saved.stderr);
   const repeated = await inShell(saving.replace(/ --from \S+/, ""));
   assert.match(repeated.stderr, /again_rows on \S+ has no files, and its export would replace/);
+  await changesNothing(world, async () => {
+    const stopping = await inShell(saving.replace(/ --from \S+/, " --stop"));
+    assert.match(stopping.stderr, /has no files, and its export would replace/);
+  });
   assert.ok(readFileSync(path.join(place.cwd, advised(saving, /(\S+)$/))).includes("outdated"));
+
+  const cut = `head -c 2048 ${advised(saving, /(\S+)$/)} >cut.tar`;
+  await execa("bash", ["-c", `${cut} && echo 'SELECT 1' >dump.sql`], place);
+  for (const input of ["cut.tar", "dump.sql", "/dev/null"])
+    await changesNothing(world, async () =>
+      assert.match((await inShell(`volumes import again_new <${input}`)).stderr, /Nothing was imported/),
+    );
 
   const first = await inShell("volumes export again_rows >empty.tar.part && mv empty.tar.part empty.tar");
   const second = await inShell("volumes export again_rows >empty.tar.part && mv empty.tar.part empty.tar");
