@@ -32,7 +32,7 @@ const BACKOFF_SECONDS = [1, 2, 4, 8, 16, 32];
 /** DigitalOcean's short rate limit lasts a minute. A longer pause is not waited for. */
 const MAX_PAUSE_SECONDS = 60;
 
-type Method = "GET" | "POST" | "DELETE";
+type Method = "GET" | "POST" | "PUT" | "DELETE";
 
 /** An error response of the API. */
 export class ApiRefusal extends CommandFailed {
@@ -139,6 +139,11 @@ export class Api {
   /** Creates a resource. @returns the field `key` of the response. @throws CommandFailed on an error response. */
   public async make<T>(path: string, body: object, key: string): Promise<T> {
     return this.unwrap(await this.request("POST", path, body), `create ${path}`, key) as T;
+  }
+
+  /** Replaces a resource's settings. @returns the field `key` of the response. @throws CommandFailed on an error response. */
+  public async update<T>(path: string, body: object, key: string): Promise<T> {
+    return this.unwrap(await this.request("PUT", path, body), `update ${path}`, key) as T;
   }
 
   /** Deletes a resource, unless it is already deleted. @throws CommandFailed on an error response. */

@@ -65,8 +65,7 @@ export async function allowAccess(source: Source, typedAddress: string): Promise
     );
 
   const { port } = clusterOf(source.outputs === undefined ? stack : await readStack(source));
-  await deleteFirewalls(api, tags, { own: true });
-  for (const tag of tags) await createFirewall(api, tag, address, port);
+  for (const tag of tags) await setFirewall(api, tag, address, port);
   print(`SSH is open to ${address} until \`digitalocean-swarm access revoke --own\`.\n`);
 }
 
@@ -118,13 +117,18 @@ async function createApiClient(source: Source): Promise<Api> {
 }
 
 /**
- * Creates a firewall that opens a port of the tagged droplets to one address, and waits until DigitalOcean
- * has applied it.
+ * Lets the user's firewall open a port of the tagged droplets to one address, and waits until DigitalOcean has
+ * applied the firewall. An existing firewall is updated, so that its address stays if DigitalOcean refuses the request.
  */
-async function createFirewall(api: Api, tag: string, address: string, port: number): Promise<void> {
+async function setFirewall(api: Api, tag: string, address: string, port: number): Promise<void> {
   const rule = { protocol: "tcp", ports: String(port), sources: { addresses: [address] } };
   const desired = { name: userFirewallName(tag), tags: [tag], inbound_rules: [rule] };
-  let firewall = await api.make<Firewall>("firewalls", desired, "firewall");
+  const existing = (await api.list<Firewall>("firewalls", "firewalls")).find(
+    ({ name }) => name === desired.name,
+  );
+  let firewall = existing
+    ? await api.update<Firewall>(`firewalls/${existing.id}`, desired, "firewall")
+    : await api.make<Firewall>("firewalls", desired, "firewall");
   for (const end = Date.now() + MAX_WAIT_SECONDS * 1000; firewall.status === "waiting" && Date.now() < end;) {
     await sleep(1000);
     firewall = await api.get<Firewall>(`firewalls/${firewall.id}`, "firewall");

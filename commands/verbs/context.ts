@@ -37,10 +37,6 @@ class SshHome {
     this.contexts = path.join(home, ".ssh", "digitalocean-swarm");
   }
 
-  public has(name: string): boolean {
-    return existsSync(path.join(this.contexts, name));
-  }
-
   /** Writes a context's SSH files, and includes them in `~/.ssh/config`. */
   public add(cluster: Cluster, name: string): void {
     writeSshFiles(path.join(this.contexts, name), cluster, `${name}-`);
@@ -78,16 +74,9 @@ class SshHome {
  */
 export async function makeSshContext(cluster: Cluster, name: string, home = homedir()): Promise<void> {
   checkName(name);
-  const files = new SshHome(home);
-  const isNew = !files.has(name);
-  files.add(cluster, name);
-
-  try {
-    await setContext(name, `host=ssh://${name}-${CONTROL}`);
-  } catch (error) {
-    if (isNew) files.remove(name);
-    throw error;
-  }
+  // Docker may refuse the context, and needs the files only when the context is used.
+  await setContext(name, `host=ssh://${name}-${CONTROL}`);
+  new SshHome(home).add(cluster, name);
 }
 
 /** Creates or updates a Docker context that connects over TLS. Docker keeps its own copy of the certificates. */

@@ -1,4 +1,4 @@
-import { Api } from "../../commands/common/api";
+import { Api, ApiRefusal } from "../../commands/common/api";
 import { allowAccess, revokeAccess } from "../../commands/verbs/access";
 import { currentUser } from "../../components/common/git";
 import { FakePrograms } from "./fake-programs";
@@ -37,11 +37,15 @@ beforeEach(() => {
 
   jest.spyOn(process.stdout, "write").mockReturnValue(true);
   jest.spyOn(Api.prototype, "list").mockImplementation(() => Promise.resolve(firewalls));
-  jest.spyOn(Api.prototype, "make").mockImplementation((_, body) => {
-    const id = String(/192[\d.]+/.exec(JSON.stringify(body))?.[0]);
-    firewalls.push({ ...(body as Firewall), id });
-    return Promise.resolve({ status: "succeeded" });
-  });
+  for (const method of ["make", "update"] as const)
+    jest.spyOn(Api.prototype, method).mockImplementation((...[path, body]) => {
+      const id = String(/192[\d.]+/.exec(JSON.stringify(body))?.[0]);
+      firewalls = [
+        ...firewalls.filter(other => path !== `firewalls/${other.id}`),
+        { ...(body as Firewall), id },
+      ];
+      return Promise.resolve({ status: "succeeded" });
+    });
   jest.spyOn(Api.prototype, "remove").mockImplementation(path => {
     firewalls = firewalls.filter(({ id }) => path !== `firewalls/${id}`);
     return Promise.resolve();
@@ -73,6 +77,19 @@ test("each person and CI have one address, and only a bare `revoke` removes thos
 
   await revokeAccess({}, {});
   expect(ids()).toBe("cluster neighbour");
+});
+
+test.each([
+  ["192.0.2", /is not an IP address/],
+  ["fe80::1%eth0", /DigitalOcean refused/],
+])("if the address %s is refused, the former address keeps its access", async (address, reason) => {
+  await allowAs("Ben", "192.0.2.1");
+  const before = [...firewalls];
+  for (const method of ["make", "update"] as const)
+    jest.spyOn(Api.prototype, method).mockRejectedValue(new ApiRefusal(method, 422, "invalid address"));
+
+  await expect(allowAs("Ben", address)).rejects.toThrow(reason);
+  expect(firewalls).toEqual(before);
 });
 
 test("after `destroy`, `revoke` deletes the firewalls whose cluster is gone", async () => {

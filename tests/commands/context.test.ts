@@ -52,6 +52,19 @@ test("if docker fails, no new key stays, and an earlier context's key is still r
   expect(own("prod")).toBe(false);
 });
 
+test("if docker refuses a context, ~/.ssh stays as it was", async () => {
+  await makeSshContext(CLUSTER, "prod", fake.dir);
+  const before = fake.read(".ssh/digitalocean-swarm/prod/config");
+  fake.write("docker", "#!/bin/bash\nexit 1\n");
+  const otherCluster = { ...CLUSTER, controlEndpoint: "198.51.100.2" };
+  await expect(makeSshContext(otherCluster, "prod", fake.dir)).rejects.toThrow(/`docker context \w+` failed/);
+  expect(fake.read(".ssh/digitalocean-swarm/prod/config")).toBe(before);
+
+  rmSync(fake.at(".ssh"), { recursive: true });
+  await expect(makeSshContext(CLUSTER, "default", fake.dir)).rejects.toThrow(/`docker context \w+` failed/);
+  expect(existsSync(fake.at(".ssh"))).toBe(false);
+});
+
 test("without Docker's client no key stays, and the error says what to install", async () => {
   rmSync(fake.at("docker"));
   process.env.PATH = fake.dir;

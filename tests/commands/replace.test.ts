@@ -98,15 +98,28 @@ test("an unknown node or pool is named before anything is replaced", async () =>
   expect([ups(), existsSync(PLAN_FILE)]).toEqual([[], false]);
 });
 
-test("a replacement that began in one stack is not finished in another", async () => {
-  fake.write("broken", `urn:pulumi:dev::manager-0`);
+test("if Pulumi refuses the first batch, no plan stays that would block another replacement", async () => {
+  fake.write("broken", "urn:pulumi:dev::manager-0");
   await expect(run("manager")).rejects.toThrow(/replacement of manager-0 failed/);
+  expect([ups().length, existsSync(PLAN_FILE)]).toEqual([1, false]);
+  expect(await run("web-0")).toEqual([`${UP} --replace urn:pulumi:dev::web-0`]);
+});
+
+test("a first batch that fails halfway keeps its plan", async () => {
+  fake.write("broken", "urn:pulumi:dev::web-1");
+  await expect(run("web", 2)).rejects.toThrow(/replacement of web-0, web-1 failed/);
+  expect(existsSync(PLAN_FILE)).toBe(true);
+});
+
+test("a replacement that began in one stack is not finished in another", async () => {
+  fake.write("broken", `urn:pulumi:dev::manager-1`);
+  await expect(run("manager")).rejects.toThrow(/replacement of manager-1 failed/);
   for (const { name } of CLUSTER.nodes) rmSync(fake.at(`urn:pulumi:dev::${name}`));
   fake.write("urn:pulumi:prod::manager-0", "1");
   await expect(run("manager")).rejects.toThrow(
     /in the stack dev is unfinished.*run `digitalocean-swarm --stack dev replace manager` first/,
   );
-  expect(ups()).toHaveLength(1);
+  expect(ups()).toHaveLength(2);
 });
 
 test("a manager is never in one batch with a worker", () => {

@@ -1,13 +1,10 @@
 /** Asks where Pulumi stores its state, and for the passphrase of the secrets in it. */
-import { homedir } from "node:os";
-import * as path from "node:path";
-
 import { bucketIn, DEFAULT_REGION, readEndpoint } from "../../../components/swarm/backup/endpoint";
 import { run, runInTerminal } from "../../common/process";
 import { pulumi } from "../../pulumi/cli";
 import { BEFORE_LOGIN } from "../../pulumi/login";
-import { textOf } from "./local-files";
 import { type Flags, type Questions, refuse, say, warn } from "./questions";
+import { savedLogin } from "./saved-login";
 
 const HOME = "file://~";
 const CLOUD = "https://api.pulumi.com";
@@ -42,13 +39,6 @@ export async function currentBackendUrl({ state }: Flags): Promise<string | unde
       `Pulumi cannot reach its state. Run \`pulumi login\`, or choose a state with --state${BEFORE_LOGIN}:\n${stderr.trim()}`,
     );
   return undefined;
-}
-
-/** Returns the backend URL that the last `pulumi login` has saved. */
-function savedLogin(): string | undefined {
-  const { PULUMI_CREDENTIALS_PATH, PULUMI_HOME, HOME: home = homedir() } = process.env;
-  const folder = PULUMI_CREDENTIALS_PATH ?? PULUMI_HOME ?? path.join(home, ".pulumi");
-  return /"current":\s*"([^"]+)/.exec(textOf(path.join(folder, "credentials.json")))?.[1];
 }
 
 /**

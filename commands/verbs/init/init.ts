@@ -20,6 +20,7 @@ import { OVERRIDE_FILE } from "./draft/override";
 import { verify } from "./draft/verify";
 import { createProject, type Project, refuseExisting } from "./project";
 import { type Flags, Questions, requirePassed, say, warn } from "./questions";
+import { restoringLogin } from "./saved-login";
 import { summary } from "./summary";
 
 export const main = ({ stack }: Source, flags: Flags): Promise<void> => init({ ...flags, stack });
@@ -31,15 +32,18 @@ export async function init(flags: Flags): Promise<void> {
   requirePassed(await checkMachine());
 
   const questions = new Questions(flags);
-  const answers = await promptForAnswers(questions);
-  const { draft } = answers;
-  await questions.retry(() => verify(draft));
-  await questions.check(() => requireValid(draft.with()));
+  const { project, answers } = await restoringLogin(async () => {
+    const answers = await promptForAnswers(questions);
+    const { draft } = answers;
+    await questions.retry(() => verify(draft));
+    await questions.check(() => requireValid(draft.with()));
 
-  const project = projectOf(path.resolve(flags.dir), answers);
-  await questions.retry(() => createProject(project, () => editRepository(project.dir, draft)));
+    const project = projectOf(path.resolve(flags.dir), answers);
+    await questions.retry(() => createProject(project, () => editRepository(project.dir, draft)));
+    return { project, answers };
+  });
 
-  previewWarnings(draft, answers.site.open).forEach(warn);
+  previewWarnings(answers.draft, answers.site.open).forEach(warn);
   say(summary(project, answers));
 }
 

@@ -1,11 +1,12 @@
 /** Replaces nodes in batches, with one `pulumi up --replace` for each batch. */
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
 
 import { REPLACED_DROPLETS } from "../../../components/nodes/node";
 import { CommandFailed, messageOf, runInTerminal } from "../../common/process";
 import type { Source } from "../../pulumi/cli";
 import type { Cluster } from "../../pulumi/cluster";
-import { DROPLET, type StateResource } from "../../pulumi/state";
+import { DROPLET, readState, type StateResource } from "../../pulumi/state";
 
 /**
  * The file that lists the droplets to replace. It stays in the directory of the Pulumi project until all droplets are
@@ -39,7 +40,11 @@ export function resumeOrCreatePlan(
   cluster: Cluster,
   resources: readonly StateResource[],
   target: string,
-): Plan & { readonly all: Plan["nodes"]; readonly begun: boolean } {
+): Plan & {
+  readonly all: Plan["nodes"];
+  readonly begun: boolean;
+  readonly stateBefore: readonly StateResource[];
+} {
   const savedPlan = existsSync(PLAN_FILE) ? (JSON.parse(readFileSync(PLAN_FILE, "utf8")) as Plan) : undefined;
   if (savedPlan && savedPlan.target !== target)
     throw new CommandFailed(
@@ -52,11 +57,17 @@ export function resumeOrCreatePlan(
       throw new CommandFailed(
         `the replacement of ${target} in the stack ${stack} is unfinished: run \`digitalocean-swarm --stack ${stack} replace ${target}\` first, or remove ${PLAN_FILE}`,
       );
-    return { target, nodes: remainingNodes(savedPlan.nodes, resources), all: savedPlan.nodes, begun: true };
+    return {
+      target,
+      nodes: remainingNodes(savedPlan.nodes, resources),
+      all: savedPlan.nodes,
+      begun: true,
+      stateBefore: resources,
+    };
   }
 
   const nodes = nodesToReplace(cluster, resources, target);
-  return { target, nodes, all: nodes, begun: false };
+  return { target, nodes, all: nodes, begun: false, stateBefore: resources };
 }
 
 /** Returns the stack's name in a URN: `dev` in `urn:pulumi:dev::PROJECT::TYPE::NAME`. */
@@ -125,7 +136,7 @@ export function batchesOf(nodes: readonly Replacement[], parallel: number): Repl
  * @throws CommandFailed at the first `pulumi up` that fails. The message says how to resume.
  */
 export async function replace(
-  { target, nodes, all, begun }: ReturnType<typeof resumeOrCreatePlan>,
+  { target, nodes, all, begun, stateBefore }: ReturnType<typeof resumeOrCreatePlan>,
   { stack }: Source,
   parallel: number,
   moveData: (nodes: readonly Replacement[]) => Promise<boolean>,
@@ -159,6 +170,8 @@ export async function replace(
       }));
     if (hasMoved) return up(description, []);
 
+    // If Pulumi has refused the first batch, nothing is unfinished, and the plan must not block other replacements.
+    if (!begun && (await isUnchanged(stateBefore, { stack }))) rmSync(PLAN_FILE);
     throw new CommandFailed(
       `${description} failed, so no further nodes were replaced. Fix the error, then run \`digitalocean-swarm replace ${target}\` again to resume${moveError}`,
     );
@@ -172,4 +185,12 @@ export async function replace(
   for (const batch of batchesOf(nodes, parallel))
     await up(`the replacement of ${batch.map(({ name }) => name).join(", ")}`, batch);
   rmSync(PLAN_FILE);
+}
+
+/** Returns whether Pulumi's state still has exactly these resources. Returns false if the state cannot be read. */
+async function isUnchanged(before: readonly StateResource[], source: Source): Promise<boolean> {
+  const identities = (resources: readonly StateResource[]) =>
+    resources.map(resource => JSON.stringify([resource.urn, resource.id, Boolean(resource.delete)])).sort();
+  const after = await readState(source).catch(() => undefined);
+  return after !== undefined && isDeepStrictEqual(identities(before), identities(after));
 }

@@ -3,7 +3,19 @@ import * as path from "node:path";
 
 import { parse } from "yaml";
 
-import { built, interview, ownAccount, printed, programs, prompts, PUSH, secrets } from "./harness";
+import { save } from "../../compose/folder";
+import {
+  APP,
+  built,
+  interview,
+  ownAccount,
+  printed,
+  programs,
+  prompts,
+  PUSH,
+  runInit,
+  secrets,
+} from "./harness";
 
 const PROXIED = built("", 'edge: { image: nginx, ports: ["80:80"] },');
 const PLAIN = { "compose.yaml": built() };
@@ -44,6 +56,23 @@ test("a login that fails is reported before any question", async () => {
   ).rejects.toThrow("cannot reach its state");
   expect(printed).toBe("");
 });
+
+test.each([["s3://team?region=a&endpoint=b"], [undefined]])(
+  "an `init` that is refused after its login selects the former state %s again",
+  async current => {
+    // Pulumi writes "&" as an escape sequence.
+    const login = { ".pulumi/credentials.json": JSON.stringify({ current }).replace("&", "\\u0026") };
+    save(programs.dir, { ...APP, ...PLAIN, ...login });
+    const saved = () => JSON.parse(programs.read(".pulumi/credentials.json")) as unknown;
+    const flags = { state: "s3://new", yes: true, region: "fra1", domain: "example.com" };
+
+    await expect(runInit({}, { ...flags, size: "huge" })).rejects.toThrow("--size");
+    expect(saved()).toEqual({ current, accounts: {} });
+
+    await runInit({}, flags);
+    expect(saved()).toEqual({ current: "s3://new", accounts: {} });
+  },
+);
 
 test("a wrong flag is prompted for again, and the checks of Docker and the registry can be skipped", async () => {
   await interview(

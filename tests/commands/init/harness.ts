@@ -21,6 +21,7 @@ import { FakePrograms } from "../fake-programs";
 const PULUMI = `case "$1 $2" in
   "version "*) echo v3.248.0 ;;
   whoami*) [ ! -e "$DIR/logged-out" ] && echo '{"url": "file://~"}' ;;
+  login*) mkdir -p "$DIR/.pulumi" && echo "{\\"current\\": \\"$2\\", \\"accounts\\": {}}" >"$DIR/.pulumi/credentials.json" ;;
   "stack ls") echo '[{"name": "organization/shop/old"}]' ;;
   "config set")
     IFS= read -rd '' value
