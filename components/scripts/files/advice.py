@@ -66,10 +66,13 @@ def describe(finding: FileFinding) -> str:
 
 def running_container_warning(target: ScanTarget, finding: FileFinding) -> tuple[str, str]:
     """Returns the problem and the fix for files of a running container that no named volume protects."""
+    # A deployment copies a database to another folder, but no other files.
+    is_copied = not finding.must_move or (finding.kind is Kind.DATABASE and not finding.is_merged)
+    save = "" if is_copied else f". To save the current files, run {download(target, finding.folder)}"
     return (
         f"{target.service} has {describe(finding)} that no named volume protects. Each"
         " release, restart or crash starts without these files",
-        f"{how_to_keep(target, finding)}. {how_to_ignore(finding)}",
+        f"{how_to_keep(target, finding)}{save}. {how_to_ignore(finding)}",
     )
 
 
@@ -101,16 +104,12 @@ def how_to_keep(target: ScanTarget, finding: FileFinding) -> str:
         return (
             f"A volume at {finding.folder} could hide code. To keep the files, mount a volume at each"
             " folder that has only data, or make the program write to a new folder with a volume"
-            " (see docs/files.md)."
-            f" To save the current files, run {download(target, finding.folder)}"
+            " (see docs/files.md)"
         )
 
     reason = f"A volume at {finding.folder} would keep releases from updating the image's files there"
     if finding.kind is not Kind.DATABASE:
-        return (
-            f"{reason}. So make the program write to /uploads, and {add_mount(target.key, '/uploads')}."
-            f" To save the current files, run {download(target, finding.folder)}"
-        )
+        return f"{reason}. So make the program write to /uploads, and {add_mount(target.key, '/uploads')}"
     return (
         f"{reason}. So in one release, make the program use /database/{posixpath.basename(finding.path)},"
         f" {add_mount(target.key, '/database')}, and add `{MOVE_FILES_LABEL}: {finding.path}:/database` to"
