@@ -62,6 +62,8 @@ async function provideDriver(stack: DirectStack): Promise<void> {
       systemd-run --unit ${DRIVER} python3 /opt/volume-driver.py ${DRIVER}; }`,
   );
   await world.eventually(120, "the node to report the volume driver", async () => {
+    // The engine loads a plugin only when it first needs that plugin.
+    await stack.onHost("docker volume ls");
     const plugins = await stack.onHost("docker node inspect self --format '{{.Description.Engine.Plugins}}'");
     assert.ok(plugins.includes(DRIVER), plugins);
   });
