@@ -69,9 +69,9 @@ def await_other_rotation(node: str, seconds: int) -> None:
         say(
             node,
             "warning: a rotation of the root CA waits for these nodes:"
-            f" {', '.join(map(hostname_of, not_renewed()))}. The join tokens change once those nodes are back,"
-            " or are removed. If you use the outputs workerToken and managerToken, then set swarm.reconcile"
-            " to another value, and run 'pulumi up'",
+            f" {', '.join(map(hostname_of, not_renewed()))}. The join tokens change once those nodes are"
+            " back, or are removed. If you use the outputs workerToken and managerToken, then set"
+            " swarm.reconcile to another value, and run 'pulumi up'",
         )
 
 

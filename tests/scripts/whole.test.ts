@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 
 import { FakeHost } from "./fake-host";
-import { JOIN } from "./join-input";
+import { JOIN, joinedAs } from "./join-input";
 
 const OURS = '#cloud-config\n{"write_files": [{"path": "/usr/local/sbin/digitalocean-swarm-prepare"}]}\n';
 const START = "systemctl start --no-block digitalocean-swarm-prepare.service";
@@ -24,7 +24,7 @@ const lacking = async (host: FakeHost) =>
 describe("a host is whole", () => {
   test("if its preparation has succeeded", async () => {
     const host = ours("ok\n");
-    expect(await join(host)).toMatchObject({ code: 0, stdout: "me\n" });
+    expect(await join(host)).toMatchObject({ code: 0, stdout: joinedAs("me") });
     expect(host.calls()).not.toContain(START);
     expect(await lacking(host)).toBe("");
   });

@@ -18,7 +18,9 @@ PASSING = (
 )
 # Replaces Docker's error, which guesses that too few managers are online. This manager may only be cut off.
 NO_LEADER = "this manager sees no leader"
-LEADER_ADVICE = "Run 'digitalocean-swarm status', which shows whether another manager has a leader, and what to do"
+LEADER_ADVICE = (
+    "Run 'digitalocean-swarm status', which shows whether another manager has a leader, and what to do"
+)
 
 # An object of the engine's API.
 Json = dict[str, Any]
