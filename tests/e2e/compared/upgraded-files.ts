@@ -16,18 +16,14 @@ interface Storage {
   /** The database's `deploy` settings. */
   readonly deploy?: object;
   readonly volume?: object;
-  /** Whether the stack builds the database's image. */
-  readonly isBuilt?: boolean;
 }
 
 async function keepsUpgradedDatabase(stack: DirectStack, storage: Storage): Promise<void> {
   const { world, name } = stack;
   const imageOf = (version: number) => `127.0.0.1:5104/${name}:${version}`;
-  const versions = [1, 2, 3];
-  for (const version of versions)
+  for (const version of [1, 2, 3])
     await deriveImage(world, stack.node, "lab/workload:1", imageOf(version), [`ENV VERSION=${version}`]);
 
-  const args = { built: storage.isBuilt ? versions.map(imageOf) : [] };
   const file = (version: number, web = FOREVER) => ({
     services: {
       db: shell(DATABASE, {
@@ -42,14 +38,13 @@ async function keepsUpgradedDatabase(stack: DirectStack, storage: Storage): Prom
   });
   const running = () => Promise.all(["db", "web"].map(key => stack.exec(key, "echo $VERSION")));
 
-  await stack.deploy(file(1), args);
-  const log = await stack.fails(file(2, "exit 1"), args);
+  await stack.deploy(file(1));
+  const log = await stack.fails(file(2, "exit 1"));
   assert.match(log, /Only part of the stack was rolled back[^]*_db keeps its new version/);
   assert.deepEqual(await running(), ["2", "1"]);
 
-  await stack.deploy(file(3), args);
-  // A rollback that keeps a built image is partial, because that image may be the application.
-  world.report(await run(world, `rollback ${name} --yes`, storage.isBuilt ? 1 : 0));
+  await stack.deploy(file(3));
+  world.report(await run(world, `rollback ${name} --yes`));
   assert.deepEqual(await running(), ["3", "1"]);
 }
 
@@ -73,6 +68,6 @@ export const UPGRADED_FILES: Readonly<Record<string, (stack: DirectStack) => Pro
   "global-db": stack => keepsUpgradedDatabase(stack, { deploy: { mode: "global" } }),
   "driver-db": async stack => {
     await provideDriver(stack);
-    await keepsUpgradedDatabase(stack, { volume: { driver: DRIVER }, isBuilt: true });
+    await keepsUpgradedDatabase(stack, { volume: { driver: DRIVER } });
   },
 };
