@@ -18,9 +18,9 @@ export const encodedBytes = (value: unknown): number =>
   Buffer.byteLength(JSON.stringify(JSON.stringify(value ?? "").replaceAll(/[<>&]/g, "\\u0000")));
 
 /** Names the limit and the largest value of a configuration, and says how to remove that value. */
-export function describeExcess(config: Config): string {
-  const values = Object.entries(config).flatMap(([key, { value }]) =>
-    key.endsWith(":stacks") ? sizesIn(value, "stacks", VALUE_DEPTH) : sizesIn(value, key, 0),
+export function describeExcess({ project, entries }: Config): string {
+  const values = Object.entries(entries).flatMap(([key, { value }]) =>
+    key === `${project}:stacks` ? sizesIn(value, "stacks", VALUE_DEPTH) : sizesIn(value, key, 0),
   );
   const [largest = { path: "stacks", bytes: 0 }] = values.sort((one, other) => other.bytes - one.bytes);
 

@@ -1,8 +1,15 @@
 /** Reads a stack's configuration with `pulumi config`, or from a file. */
 import { parse, pulumi, readFileOrStdin, type Source } from "./cli";
+import type * as Settings from "./settings";
 
-/** The configuration values by key. Keys include their namespace, as in `digitalocean-swarm:region`. */
-export type Config = Readonly<Record<string, ConfigEntry>>;
+export interface Config {
+  /** The name of the Pulumi project, which is the namespace of its own keys. Empty if that name is unknown. */
+  readonly project: string;
+  readonly entries: ConfigEntries;
+}
+
+/** The configuration values by key. Keys include their namespace, as in `shop:region`. */
+export type ConfigEntries = Readonly<Record<string, ConfigEntry>>;
 
 export interface ConfigEntry {
   /** A string, or an object or array if the value is structured. */
@@ -29,13 +36,18 @@ export async function readConfig(source: Source, file?: string): Promise<Config>
       ? await pulumi(source, ["config", "--json", "--show-secrets"])
       : await readFileOrStdin(file);
 
-  const entries = parse(printed, file ?? "`pulumi config`", "pulumi config --json --show-secrets");
-  return Object.fromEntries(
-    Object.entries(entries as Record<string, Printed>).map(([key, { value, objectValue, secret }]) => [
+  const json = parse(printed, file ?? "`pulumi config`", "pulumi config --json --show-secrets");
+  const entries = Object.fromEntries(
+    Object.entries(json as Record<string, Printed>).map(([key, { value, objectValue, secret }]) => [
       key,
       { value: objectValue ?? value, secret },
     ]),
   );
+
+  // `status` loads this file, but rarely reads the configuration, and the tables would slow down its start.
+  // eslint-disable-next-line @typescript-eslint/no-require-imports
+  const { projectOf } = require("./settings") as typeof Settings;
+  return { project: projectOf(entries, { isFromFile: file !== undefined }), entries };
 }
 
 /** Returns the path of a nested key for `pulumi config --path`. */

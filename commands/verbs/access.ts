@@ -11,11 +11,13 @@ import { currentUser } from "../../components/common/git";
 import { Api } from "../common/api";
 import { print } from "../common/print";
 import { CommandFailed } from "../common/process";
+import { apiLoginOf } from "../pulumi/api-login";
 import type { Source } from "../pulumi/cli";
 import { readConfig } from "../pulumi/config";
 import { clusterOf } from "../pulumi/current-cluster";
+import { settingsOf } from "../pulumi/settings";
 import { clusterTags, readStack, readState } from "../pulumi/state";
-import { parseSettings } from "../pulumi/wanted";
+import { wantedBy } from "../pulumi/wanted";
 
 /** The longest wait for DigitalOcean to apply a firewall, in seconds. */
 const MAX_WAIT_SECONDS = 120;
@@ -73,7 +75,8 @@ export async function allowAccess(source: Source, typedAddress: string): Promise
 export async function revokeAccess(source: Source, options: RevokeOptions): Promise<void> {
   const api = await createApiClient(source);
   const tags = clusterTags(await readState(source));
-  if (tags.length === 0) return deleteUnusedFirewalls(api, parseSettings(await readConfig(source)).name);
+  if (tags.length === 0)
+    return deleteUnusedFirewalls(api, wantedBy(settingsOf(await readConfig(source))).name);
 
   const remaining = await deleteFirewalls(api, tags, options);
   print(
@@ -110,7 +113,7 @@ async function deleteUnusedFirewalls(api: Api, cluster: string): Promise<void> {
 
 /** Returns a client of DigitalOcean's API with the Pulumi stack's token. */
 async function createApiClient(source: Source): Promise<Api> {
-  const { token, endpoint } = parseSettings(await readConfig(source));
+  const { token, endpoint } = apiLoginOf((await readConfig(source)).entries);
   if (!token)
     throw new CommandFailed("there is no API token: set `digitalocean:token`, or DIGITALOCEAN_TOKEN");
   return new Api(token, endpoint);

@@ -37,6 +37,7 @@ const range: Argument = {
         ? `${written}/128`
         : written,
 };
+export const SSH_FROM = list(range);
 const ports: Argument = { ...string, normalize: written => written.toLowerCase().replaceAll(/\s/g, "") };
 const RULE = {
   ports: required(ports, "name a port such as `80/tcp`, or `icmp`"),
@@ -56,7 +57,7 @@ export const CLUSTER = {
   firewall: required(
     keys({
       sshFrom: required(
-        list(range),
+        SSH_FROM,
         "list the addresses that may use SSH, such as your own: `[203.0.113.7/32]`",
       ),
       dockerApiFrom: plain(list(range)),

@@ -4,15 +4,21 @@ import * as path from "node:path";
 
 const PROJECT_FILES = ["Pulumi.yaml", "Pulumi.yml"];
 
-/** Maps each stack's name to its file. Like Pulumi, this also looks for the project in the parent folders. */
-export function stackFiles(folder = process.cwd()): Map<string, string> {
-  const project = PROJECT_FILES.map(name => path.join(folder, name)).find(file => existsSync(file));
+/** Returns the path of Pulumi.yaml. Like Pulumi, this also looks for the project in the parent folders. */
+export function projectFile(folder = process.cwd()): string | undefined {
+  const file = PROJECT_FILES.map(name => path.join(folder, name)).find(candidate => existsSync(candidate));
   const parent = path.dirname(folder);
-  if (project === undefined) return parent === folder ? new Map<string, string>() : stackFiles(parent);
+  return file ?? (parent === folder ? undefined : projectFile(parent));
+}
+
+/** Maps the name of each stack of the folder's project to its file. */
+export function stackFiles(folder?: string): Map<string, string> {
+  const project = projectFile(folder);
+  if (project === undefined) return new Map<string, string>();
 
   // Loading a YAML parser would slow down the CLI's daily commands.
   const [, configured = ""] = /^stackConfigDir: *["']?([^"'#\n]+)/m.exec(readFileSync(project, "utf8")) ?? [];
-  const configFolder = path.resolve(folder, configured.trim());
+  const configFolder = path.resolve(path.dirname(project), configured.trim());
 
   const files = new Map<string, string>();
   for (const file of existsSync(configFolder) ? readdirSync(configFolder) : []) {

@@ -7,7 +7,6 @@ import * as pulumi from "@pulumi/pulumi";
 import type { SwarmClusterArgs as Args } from "../cluster/args";
 import { resolve } from "../cluster/resolve";
 import { InvalidArgsError, type ValidationError } from "../common/errors";
-import { type Keys, plain, string } from "../common/kinds";
 import type { HostFacts, SwarmNode as TodaysSwarmNode } from "../nodes/node";
 import type { SwarmArgs as TodaysSwarmArgs } from "../swarm/args";
 import type { DockerApiOutput } from "../swarm/docker-api/docker-api";
@@ -40,11 +39,6 @@ export interface FormerSwarmOptions {
   /** The former name of `reconcile`. */
   readonly rejoin?: string | number;
 }
-
-/** Keys of `swarm` that only earlier releases had. */
-export const FORMER_SWARM = {
-  rejoin: plain(string),
-} satisfies Keys<FormerSwarmOptions>;
 
 /** Arguments of `SwarmCluster`. */
 export interface SwarmClusterArgs extends Omit<Args, "swarm"> {

@@ -6,9 +6,10 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { isCommitted } from "../common/git";
 import { stackFiles } from "../common/pulumi-stacks";
-import { listOf, mapValues, treeOf } from "../stack/compose/tree";
+import { isTree, mapValues } from "../stack/compose/tree";
 import { VariableSources } from "../stack/variable-sources";
 import { savedConfig, SavedValue } from "./saved-config";
+import { readSettings } from "./settings";
 
 /**
  * Returns a warning for each other Pulumi stack that reads an uncommitted env file of the current Pulumi
@@ -43,19 +44,25 @@ export function sharedEnvFileWarnings(): string[] {
  * empty, because each Pulumi stack has a different key.
  */
 function envFilesOf(configFile: string): string[] {
-  const text = (value: unknown) => (value instanceof SavedValue ? value.text : "");
-  const texts = (value: unknown) => listOf(value).map(text).filter(Boolean);
-
-  const files = Object.entries(treeOf(savedConfig(configFile).stacks)).flatMap(([name, settings]) => {
-    const { compose, overrides, envFiles, profiles, variables, storedFiles } = treeOf(settings);
+  const { stacks = {} } = readSettings(mapValues(savedConfig(configFile), unencryptedText));
+  const files = Object.entries(stacks).flatMap(([key, stack]) => {
+    const { name = key, compose, overrides = [], envFiles, profiles = [], variables = {} } = stack;
     return VariableSources.localFiles({
       name,
-      files: [...texts(compose), ...texts(overrides)],
-      envFiles: envFiles ? texts(envFiles) : undefined,
-      profiles: texts(profiles),
-      variables: mapValues(treeOf(variables), text),
-      storedFiles: mapValues(treeOf(storedFiles), text),
+      files: [compose, ...overrides].filter(Boolean),
+      envFiles: envFiles?.filter(Boolean),
+      profiles,
+      variables,
+      storedFiles: stack.storedFiles ?? {},
     });
   });
   return [...new Set(files)];
+}
+
+/** Replaces each scalar in a saved value with its text, and each secret with empty text. */
+function unencryptedText(value: unknown): unknown {
+  if (value instanceof SavedValue) return value.text;
+  if (Array.isArray(value)) return value.map(unencryptedText);
+  if (!isTree(value)) return value;
+  return value.secure instanceof SavedValue ? "" : mapValues(value, unencryptedText);
 }

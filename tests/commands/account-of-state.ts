@@ -59,10 +59,11 @@ export class AccountOfState {
     for (const { type, inputs = {} } of this.state)
       if (type === "pulumi:providers:digitalocean") Object.assign(inputs, { apiEndpoint });
 
-    const config = {
+    const entries = {
       "digitalocean:token": { value: configured, secret: true },
       "digitalocean:apiEndpoint": { value: apiEndpoint, secret: false },
     };
+    const config = { project: "shop", entries };
     const [outputs = {}] = this.outputs(/pulumi:pulumi:Stack::/);
     const readers = { readConfig: () => Promise.resolve(config), readState: () => Promise.resolve(later) };
     try {

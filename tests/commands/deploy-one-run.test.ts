@@ -129,6 +129,15 @@ test.each([
   expect((await deploy()).runs).toEqual(["preview"]);
 });
 
+test("a changed variable needs no preview if another project has the key `stacks` too", async () => {
+  const config = CONFIG.replace("config:", "config:\n  other:stacks: [a]");
+  save(fake.dir, { "Pulumi.prod.yaml": config });
+  await runCli("deploy --yes");
+
+  save(fake.dir, { "Pulumi.prod.yaml": config.replace("old", "new") });
+  expect((await deploy()).runs).toEqual(["targeted"]);
+});
+
 test.each(["'{\"old\":{}}'", "{ secure: old }"])(
   "an edit of `stacks: %s` starts with a preview",
   async value => {

@@ -1,9 +1,11 @@
 import type { AddressInfo } from "node:net";
 
 import { Api } from "../../commands/common/api";
-import { parseSettings, type Wanted } from "../../commands/pulumi/wanted";
+import { apiLoginOf } from "../../commands/pulumi/api-login";
+import { type Wanted, wantedBy } from "../../commands/pulumi/wanted";
 import { checkAccount } from "../../commands/verbs/doctor/account";
 import { checkAddress } from "../../commands/verbs/doctor/machine";
+import { readSettings } from "../../components/program/settings";
 import { Lab } from "../../lab/tests/api/helpers";
 
 const WANTED: Wanted = {
@@ -64,9 +66,7 @@ test.each([
   [{ dns: "elsewhere", certificate: "own" }, "load_balancer:create"],
 ])("the ingress %j needs %s", async (ingress, scopes) => {
   const lab = await startLab();
-  const { extras } = parseSettings({
-    "a:ingress": { value: { domain: "example.com", ...ingress }, secret: false },
-  });
+  const { extras } = wantedBy(readSettings({ ingress: { domain: "example.com", ...ingress } }));
   expect(await account(lab, { extras })).toEqual([]);
   await refuse(lab, "load_balancers|certificates|records", 403, "POST");
   expect(await account(lab, { extras })).toEqual([expect.stringContaining(`scopes: ${scopes}: `)]);
@@ -101,20 +101,17 @@ test("an unknown region, an unavailable size and a limit that is too low are rep
 });
 
 test("the configuration is read in the form of this package's program, and in that of its template", () => {
-  const plain = (value: unknown) => ({ value, secret: false });
+  const wanted = (values: Record<string, unknown>) => wantedBy(readSettings(values));
   const config = {
-    "digitalocean:token": { value: "the-token", secret: true },
-    "digitalocean-swarm:region": plain("nyc3"),
-    "digitalocean-swarm:managers": plain({ count: 3, size: "s-2vcpu-4gb" }),
-    "digitalocean-swarm:workers": plain({ web: { count: "2", nodes: { "1": { size: "c-2" } } } }),
-    "digitalocean-swarm:firewall": plain({ sshFrom: ["192.0.2.0/24"] }),
+    region: "nyc3",
+    managers: { count: 3, size: "s-2vcpu-4gb" },
+    workers: { web: { count: "2", nodes: { "1": { size: "c-2" } } } },
+    firewall: { sshFrom: ["192.0.2.0/24"] },
   };
-  expect(parseSettings(config, {})).toEqual({
+  expect(wanted(config)).toEqual({
     reservedIps: 1,
     managers: 3,
     extras: {},
-    token: "the-token",
-    endpoint: undefined,
     name: "swarm",
     region: "nyc3",
     images: ["ubuntu-24-04-x64"],
@@ -123,15 +120,20 @@ test("the configuration is read in the form of this package's program, and in th
     sshFrom: ["192.0.2.0/24"],
     ssh: {},
   });
-  const template = { "my-swarm:region": plain("AMS3"), "my-swarm:sshFrom": plain("192.0.2.7") };
-  expect(parseSettings(template, { DIGITALOCEAN_TOKEN: "of-env" })).toMatchObject({
-    token: "of-env",
+  expect(wanted({ region: "AMS3", sshFrom: "192.0.2.7" })).toMatchObject({
     region: "ams3",
     sshFrom: ["192.0.2.7/32"],
   });
   // `sshFrom` is in the program, or is not set yet.
-  expect(parseSettings({ "my-swarm:region": plain("ams3") }, {}).sshFrom).toBeUndefined();
-  expect(parseSettings({ "digitalocean-swarm:managers": plain({ count: 1 }) }, {}).sshFrom).toEqual([]);
+  expect(wanted({ region: "ams3" }).sshFrom).toBeUndefined();
+  expect(wanted({ managers: { count: 1 } }).sshFrom).toEqual([]);
+});
+
+test("the token in the configuration wins over the token in the environment", () => {
+  const env = { DIGITALOCEAN_TOKEN: "of-env" };
+  const entries = { "digitalocean:token": { value: "the-token", secret: true } };
+  expect(apiLoginOf(entries, env)).toEqual({ token: "the-token", endpoint: undefined });
+  expect(apiLoginOf({}, env).token).toBe("of-env");
 });
 
 test.each([

@@ -14,8 +14,12 @@ const CLUSTER = "digitalocean-swarm:index:SwarmCluster";
 const INGRESS = "digitalocean-swarm:index:SwarmIngress";
 const TAG_TYPE = "digitalocean:index/tag:Tag";
 const CONFIG: Config = {
-  "shop:managers": { value: { count: 1 }, secret: false },
-  "shop:region": { value: "fra1", secret: false },
+  project: "shop",
+  entries: {
+    "shop:managers": { value: { count: 1 }, secret: false },
+    "shop:region": { value: "fra1", secret: false },
+    "spot:region": { value: "us-east-1", secret: false },
+  },
 };
 
 const resource = (types: string, name: string, more: Partial<StateResource> = {}): StateResource => ({
@@ -89,7 +93,10 @@ test("only the cluster's tag proves that a resource is ours, and only such a res
 
 test.each([
   ["this package's program", CONFIG],
-  ["a program that names the cluster in its code", {}],
+  [
+    "a program that names the cluster in its code",
+    { project: "shop", entries: { "other:managers": { value: { count: 1 }, secret: false } } },
+  ],
 ])(
   "after the destroy of %s, leftovers are possibly ours, and a namesake is not listed",
   async (_, config) => {

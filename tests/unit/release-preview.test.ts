@@ -315,6 +315,7 @@ test.each<[string, object, string?]>([
   ["the same settings", {}, "app.env, .env"],
   ["a stored copy", { storedFiles: { "app.env": { secure: "v1:x" } } }, ".env"],
   ["a variable that outranks the file", { variables: { VERBOSE: { secure: "v1:x" } } }, "app.env"],
+  ["a list that is written with commas", { envFiles: "missing.env, .env" }, "app.env, .env"],
   ["its own files", { overrides: ["staging.yaml"], envFiles: [] }, undefined],
 ])("another Pulumi stack with %s", async (_, settings, shared) => {
   await startRecording({ preview: true });

@@ -10,7 +10,7 @@ import { Command } from "commander";
 import { Api } from "../../commands/common/api";
 import { CommandFailed, interruptible, messageOf, run } from "../../commands/common/process";
 import { confirm } from "../../commands/common/prompt";
-import { parseSettings } from "../../commands/pulumi/wanted";
+import { apiLoginOf } from "../../commands/pulumi/api-login";
 import { checkMachine, fetchPublicAddress } from "../../commands/verbs/doctor/machine";
 import { checkLeftovers, destroy, inventory, newResources } from "./cleanup";
 import { collectLogs } from "./node-logs";
@@ -37,7 +37,7 @@ type Options = Omit<Settings, "address"> & {
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
 async function main(options: Options): Promise<boolean> {
-  const { token, endpoint } = parseSettings({});
+  const { token, endpoint } = apiLoginOf({});
   if (!token)
     throw new CommandFailed(
       "there is no API token. Run `read -rs DIGITALOCEAN_TOKEN && export DIGITALOCEAN_TOKEN`, and paste it",

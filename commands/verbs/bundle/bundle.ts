@@ -31,7 +31,7 @@ export async function main(
  */
 async function bundle(stack: Stack, config: Config, lines: number): Promise<string> {
   const cluster = clusterOf(stack);
-  const entries = Object.entries(config);
+  const entries = Object.entries(config.entries);
   const redactedEntries = entries.map(([key, { value, secret }]) => [key, secret ? REDACTED : value]);
   const sections = await Ssh.within(cluster, ssh => collectSections(cluster, ssh, lines));
   const text = [...sections, ["configuration", JSON.stringify(Object.fromEntries(redactedEntries), null, 2)]]

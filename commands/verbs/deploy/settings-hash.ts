@@ -32,9 +32,10 @@ const readTree = (file: string): Tree =>
 export function settingsHash(): string | undefined {
   try {
     const files = readdirSync(".").filter(file => /^Pulumi\.(.+\.)?(ya?ml|json)$/.test(file));
-    const settings = files.map(readWithoutReleases);
+    const project = readTree("Pulumi.yaml");
+    const settings = files.map(file => readWithoutReleases(file, project.name as string));
     const manifest = readTree("package.json");
-    const program = readText((readTree("Pulumi.yaml").main ?? manifest.main) as string);
+    const program = readText((project.main ?? manifest.main) as string);
     const installed = packageFileStamps();
     // A custom program, a build that pushes to a registry, and settings from elsewhere all need a preview.
     const needsPreview =
@@ -59,9 +60,11 @@ export function settingsHash(): string | undefined {
  * Reads a Pulumi settings file, without the keys that affect only a Docker stack's release. If `stacks` is a
  * single string or secret, the result keeps that whole value.
  */
-function readWithoutReleases(file: string): Tree {
+function readWithoutReleases(file: string, project: string): Tree {
   const settings = readTree(file);
-  const [, stacks] = Object.entries(treeOf(settings.config)).find(([key]) => /(^|:)stacks$/.test(key)) ?? [];
+  const config = treeOf(settings.config);
+  // The file may leave out the project's name.
+  const stacks = config[`${project}:stacks`] ?? config.stacks;
   // In Pulumi.yaml, the stacks are one level deeper, so a stack's name could be mistaken for a setting.
   for (const stack of file === "Pulumi.yaml" ? [] : Object.values(treeOf(stacks)).map(treeOf))
     for (const key of Object.keys(stack)) if (RELEASE_KEY.test(key)) Reflect.deleteProperty(stack, key);

@@ -3,11 +3,13 @@ import { Api } from "../../common/api";
 import { EXIT_PROBLEM, type Json, show } from "../../common/print";
 import { CommandFailed } from "../../common/process";
 import { inspectCluster } from "../../inspect/inspect";
+import { apiLoginOf } from "../../pulumi/api-login";
 import type { Source } from "../../pulumi/cli";
 import type { Cluster } from "../../pulumi/cluster";
 import { readConfig } from "../../pulumi/config";
+import { settingsOf } from "../../pulumi/settings";
 import { clusterTags, readStack } from "../../pulumi/state";
-import { parseSettings } from "../../pulumi/wanted";
+import { wantedBy } from "../../pulumi/wanted";
 import { Ssh } from "../../remote/ssh";
 import { accountChecker } from "../status/account";
 import type { AccountView } from "../status/account-view";
@@ -49,7 +51,8 @@ async function doctor(source: Source, options: DoctorOptions): Promise<Check[]> 
 /** Checks a Pulumi stack's DigitalOcean account, this machine's SSH access, and the cluster if it exists. */
 async function checkStack(source: Source, { config, address }: DoctorOptions): Promise<Check[]> {
   const values = await readConfig(source, config);
-  const wanted = parseSettings(values);
+  const wanted = wantedBy(settingsOf(values));
+  const { token, endpoint } = apiLoginOf(values.entries);
   // With only a configuration file, there is no Pulumi stack to read.
   const stack =
     config !== undefined && source.outputs === undefined
@@ -59,9 +62,9 @@ async function checkStack(source: Source, { config, address }: DoctorOptions): P
   // There are no outputs until `pulumi up` has created a cluster.
   const cluster = Object.keys(stack.outputs).length > 0 ? clusterWithStacks(stack) : undefined;
   // An existing cluster needs no new droplets, so the account's limits do not matter.
-  const account: Check[] = wanted.token
+  const account: Check[] = token
     ? await checkAccount(
-        new Api(wanted.token, wanted.endpoint),
+        new Api(token, endpoint),
         cluster ? { ...wanted, droplets: 0 } : wanted,
         cluster ? undefined : clusterTags(stack.state)[0],
       )

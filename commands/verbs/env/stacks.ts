@@ -2,15 +2,15 @@
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 
+import { decodeValue, readSettings } from "../../../components/program/settings";
 import { type ComposeError, ErrorCollector } from "../../../components/stack/compose/errors";
 import { loadSources, type Sources } from "../../../components/stack/compose/load/sources";
 import { HIDDEN } from "../../../components/stack/compose/load/variables";
 import { getOwnProperty, isTree, mapValues, type Tree, treeOf } from "../../../components/stack/compose/tree";
-import { stackArgsFromConfig } from "../../../components/stack/stored-by-name";
 import { report } from "../../common/print";
 import { CommandFailed, messageOf } from "../../common/process";
 import { promptIfPassphraseMissing, type Source } from "../../pulumi/cli";
-import { pathBelow } from "../../pulumi/config";
+import { type ConfigEntry, pathBelow } from "../../pulumi/config";
 import { type ConfigChange, ConfigFile } from "../../pulumi/config-file";
 import { describeExcess, encodedBytes, MAX_BYTES, MAX_KIB } from "../../pulumi/config-size";
 import { enterProjectAbove } from "../../pulumi/project-folder";
@@ -18,6 +18,12 @@ import { leavesOf, toConfigFormat } from "../../values/layout";
 import { isParsed, parsedLines } from "../../values/places";
 import { isSecret, mayBePublic } from "../../values/secrecy";
 import { Values } from "../../values/values";
+
+/**
+ * The keys of a stack whose errors stop `env`. Without `compose`, no value is known. The other keys are written back, which
+ * would remove a value that could not be read.
+ */
+const NEEDED_KEY = /^(compose|variables|storedFiles|environment)\b/;
 
 /** Returns the stacks that the Pulumi configuration lists, and changes into the project's folder. */
 export async function configuredStacks(source: Source): Promise<ConfiguredStack[]> {
@@ -30,9 +36,10 @@ export async function configuredStacks(source: Source): Promise<ConfiguredStack[
     throw error;
   });
 
-  const key = Object.keys(config).find(name => name.endsWith(":stacks")) ?? "";
-  const stacks = treeOf(config[key]?.value);
-  if (Object.keys(stacks).length === 0)
+  const key = `${config.project}:stacks`;
+  const entry = config.entries[key];
+  const stacks = treeOf(decodeValue(entry?.value, "stacks"));
+  if (!entry || Object.keys(stacks).length === 0)
     throw new CommandFailed(
       `${path.basename(file.file)} has no \`stacks\`. If your own program creates the \`SwarmStack\`, pass the values as its arguments: see docs/variables.md`,
     );
@@ -41,17 +48,17 @@ export async function configuredStacks(source: Source): Promise<ConfiguredStack[
 
   // The configuration's paths are relative to the project, which Pulumi also finds from a subfolder.
   enterProjectAbove();
-  return Object.keys(stacks).map(name => new ConfiguredStack(name, file, key, stacks));
+  return Object.keys(stacks).map(name => new ConfiguredStack(name, file, { ...entry, key }, stacks));
 }
 
 export class ConfiguredStack {
   private readonly settings: Tree;
 
-  /** @param key - The configuration key of `all`. */
+  /** @param entry - The entry of the configuration that `all` was decoded from. */
   public constructor(
     public readonly name: string,
     public readonly config: ConfigFile,
-    private readonly key: string,
+    private readonly entry: ConfigEntry & { readonly key: string },
     private readonly all: Tree,
   ) {
     this.settings = treeOf(all[name]);
@@ -88,6 +95,11 @@ export class ConfiguredStack {
 
   /** Saves the values in the Pulumi configuration, and returns the configuration's changes. */
   public async write(values: Values): Promise<ConfigChange[]> {
+    if (this.isOneText)
+      throw new CommandFailed(
+        `\`stacks\` is one JSON text in ${path.basename(this.config.file)}, so Pulumi cannot change a value in it. Nothing was written. Write \`stacks\` as a YAML mapping: see docs/configure.md`,
+      );
+
     const { variables, environment = {} } = values.sources;
     const desired = {
       variables,
@@ -128,8 +140,13 @@ export class ConfiguredStack {
     return changes;
   }
 
+  private get isOneText(): boolean {
+    return typeof this.entry.value === "string";
+  }
+
   private isEncrypted(variable: string): boolean {
-    return this.config.isEncrypted(this.key, this.name, "variables", variable);
+    if (this.isOneText) return this.entry.secret;
+    return this.config.isEncrypted(this.entry.key, this.name, "variables", variable);
   }
 
   /**
@@ -158,22 +175,24 @@ export class ConfiguredStack {
   /** Converts the stack's configuration to the input of the compose parser. */
   private sources(): Sources {
     const settingPrefix = `stacks.${this.name}.`;
-    const settings = stackArgsFromConfig(this.settings, (at, reason) => {
-      throw new CommandFailed(`${settingPrefix}${at}: ${reason}`);
+    const { stacks = {} } = readSettings({ stacks: { [this.name]: this.settings } }, (at, reason) => {
+      if (at.startsWith(settingPrefix) && NEEDED_KEY.test(at.slice(settingPrefix.length)))
+        throw new CommandFailed(`${at}: ${reason}`);
     });
-    const variables = toStringMap(settings.variables);
+    const stack = stacks[this.name];
+    const { name = this.name, compose = "", overrides = [], profiles = [], variables = {} } = stack ?? {};
 
     return {
-      name: typeof settings.name === "string" ? settings.name : this.name,
+      name,
       settingPrefix,
-      files: [String(settings.compose), ...(toStringList(settings.overrides) ?? [])],
-      envFiles: toStringList(settings.envFiles),
-      profiles: toStringList(settings.profiles) ?? [],
+      files: [compose, ...overrides],
+      envFiles: stack?.envFiles,
+      profiles,
       variables,
-      secrets: Object.entries(variables).flatMap(([name, value]) => (this.isEncrypted(name) ? value : [])),
-      storedFiles: toStringMap(settings.storedFiles),
-      environment: mapValues(treeOf(settings.environment), toStringMap),
-      builds: isTree(settings.build),
+      secrets: Object.entries(variables).flatMap(([key, value]) => (this.isEncrypted(key) ? value : [])),
+      storedFiles: stack?.storedFiles ?? {},
+      environment: stack?.environment ?? {},
+      builds: stack?.build !== undefined,
     };
   }
 }
@@ -182,23 +201,6 @@ export const errorLines = (errors: readonly ComposeError[]): string =>
   errors.map(({ path, reason }) => `\n  - ${path}: ${reason}`).join("");
 
 const toText = (value: unknown): string => String(value);
-
-const toStringMap = (tree: unknown): Record<string, string> =>
-  Object.fromEntries(
-    Object.entries(treeOf(tree))
-      .filter(([, value]) => value !== null)
-      .map(([key, value]) => [key, String(value)]),
-  );
-
-/** Reads a list from the configuration. Like the program, this also accepts a comma-separated string. */
-function toStringList(list: unknown): string[] | undefined {
-  if (typeof list === "string")
-    return list
-      .split(",")
-      .map(item => item.trim())
-      .filter(Boolean);
-  return Array.isArray(list) ? list.map(String) : undefined;
-}
 
 /**
  * Returns the changes that turn `old` into `desired` at the configuration path `at`. A change without a

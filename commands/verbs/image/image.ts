@@ -10,10 +10,11 @@ import { userData } from "../../../components/nodes/user-data";
 import { Api } from "../../common/api";
 import { type Json, report as toStderr, show } from "../../common/print";
 import { CommandFailed, interruptible, messageOf } from "../../common/process";
+import { apiLoginOf } from "../../pulumi/api-login";
 import type { Source } from "../../pulumi/cli";
 import type { Cluster } from "../../pulumi/cluster";
 import { readConfig } from "../../pulumi/config";
-import { parseSettings } from "../../pulumi/wanted";
+import { settingsOf } from "../../pulumi/settings";
 import { Ssh } from "../../remote/ssh";
 import { Droplets } from "./droplets";
 
@@ -152,10 +153,11 @@ interface ImageFlags extends Omit<ImageOptions, "region"> {
 
 /** `image`: creates a droplet image, and prints its ID. */
 export async function main(source: Source, { region, config, ...options }: Json & ImageFlags): Promise<void> {
-  const wanted = parseSettings(await readConfig(source, config));
-  const imageRegion = region ?? wanted.region;
+  const values = await readConfig(source, config);
+  const imageRegion = region ?? settingsOf(values).region;
   if (imageRegion === undefined) throw new CommandFailed("the configuration has no region: add `--region`");
-  const api = new Api(wanted.token ?? "", wanted.endpoint);
+  const { token = "", endpoint } = apiLoginOf(values.entries);
+  const api = new Api(token, endpoint);
   const image = await makeImage(api, { ...options, region: imageRegion }, toStderr);
   show(options, image, ({ id, name }) => `${name} is ready: set a pool's \`image\` to "${id}"\n`);
 }

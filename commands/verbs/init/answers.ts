@@ -1,7 +1,9 @@
 /** Asks all questions of `init`, in order. */
 import { checkSameName } from "../../../components/account/checks";
+import { readSettings } from "../../../components/program/settings";
+import { DEFAULT_CLUSTER_NAME } from "../../../components/program/table";
 import type { Api } from "../../common/api";
-import { parseSettings } from "../../pulumi/wanted";
+import { wantedBy } from "../../pulumi/wanted";
 import { checkAccount } from "../doctor/account";
 import { promptForApplication } from "./application";
 import { type Backend, currentBackendUrl, promptForBackend } from "./backend";
@@ -18,8 +20,6 @@ import { unsuitableValues } from "./review/values";
 import { checkSiteFlags, promptForSite, type Site } from "./site/site";
 import { emptyPasswordWarnings } from "./values/passwords";
 import { promptForValues } from "./values/settings";
-
-const DEFAULT_CLUSTER = "swarm";
 
 interface Cluster {
   readonly clusterName: string;
@@ -61,11 +61,9 @@ export async function promptForAnswers(questions: Questions): Promise<Answers> {
   const site = await promptForSite(questions, getApi, reviewed.draft);
   const { draft, open } = await reviewValues(questions, site, reviewed.open);
   const cluster = { clusterName, droplet, site };
-  const config = Object.entries(configOf(cluster)).map(
-    ([key, value]) => [key, { value, secret: false }] as const,
-  );
+  const wanted = wantedBy(readSettings(configOf(cluster)));
   await questions.check(async isRepeated =>
-    requirePassed(await checkAccount(await getApi(isRepeated), parseSettings(Object.fromEntries(config)))),
+    requirePassed(await checkAccount(await getApi(isRepeated), wanted)),
   );
 
   const images = await promptForImages(questions, draft.view.compose);
@@ -112,11 +110,13 @@ async function reviewValues(
  */
 async function nameCluster(api: Api, project: string, stack: string): Promise<string> {
   const droplets = await api.droplets();
-  if (checkSameName(DEFAULT_CLUSTER, droplets).length === 0) return DEFAULT_CLUSTER;
+  if (checkSameName(DEFAULT_CLUSTER_NAME, droplets).length === 0) return DEFAULT_CLUSTER_NAME;
 
   const words = `${project.slice(0, 15)} ${stack.slice(0, 8)}`.toLowerCase().match(/[a-z\d]+/g) ?? [];
   const name = words.join("-");
-  say(`The account already has a cluster named "${DEFAULT_CLUSTER}", so the new cluster is named "${name}".`);
+  say(
+    `The account already has a cluster named "${DEFAULT_CLUSTER_NAME}", so the new cluster is named "${name}".`,
+  );
   say(
     `If the existing cluster belongs to this project, stop here, and see "The state is lost" in docs/recovery.md.`,
   );
@@ -126,7 +126,7 @@ async function nameCluster(api: Api, project: string, stack: string): Promise<st
 /** Returns the cluster's part of the Pulumi configuration. */
 export function configOf({ clusterName, droplet, site }: Cluster): Record<string, unknown> {
   return {
-    ...(clusterName !== DEFAULT_CLUSTER && { name: clusterName }),
+    ...(clusterName !== DEFAULT_CLUSTER_NAME && { name: clusterName }),
     region: droplet.region,
     managers: { count: 1, size: droplet.size, image: "debian-13-x64" },
     firewall: { sshFrom: [droplet.sshFrom], publish: site.open.length > 0 ? site.open : undefined },

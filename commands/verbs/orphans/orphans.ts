@@ -4,10 +4,10 @@
  */
 import { Api } from "../../common/api";
 import { EXIT_PROBLEM, type Json, print, report, show } from "../../common/print";
+import { apiLoginOf } from "../../pulumi/api-login";
 import type { Source } from "../../pulumi/cli";
 import { readConfig } from "../../pulumi/config";
 import { readState } from "../../pulumi/state";
-import { parseSettings } from "../../pulumi/wanted";
 import { findOrphans, type Kind, type Orphan, type Search } from "./find";
 import { ownerOf } from "./owner";
 
@@ -22,7 +22,7 @@ const PATHS: Readonly<Record<Kind, string>> = {
 /** Prints the orphans, and fails if the cluster's tag proves that one of them is the cluster's. */
 export async function main(source: Source, options: Json): Promise<void> {
   const config = await readConfig(source);
-  const { token = "", endpoint } = parseSettings(config);
+  const { token = "", endpoint } = apiLoginOf(config.entries);
   const api = new Api(token, endpoint);
   const search = await findOrphans(api, ownerOf(await readState(source), config));
 

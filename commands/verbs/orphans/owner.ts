@@ -1,7 +1,8 @@
 /** Reads from a Pulumi stack how its clusters' resources can be recognized, even after `pulumi destroy`. */
 import type { Config } from "../../pulumi/config";
+import { settingsOf } from "../../pulumi/settings";
 import { clusterTags, type StateResource } from "../../pulumi/state";
-import { parseSettings } from "../../pulumi/wanted";
+import { wantedBy } from "../../pulumi/wanted";
 
 /** What a Pulumi stack knows about its resources. An undefined list is unknown, so any value may be the stack's. */
 export interface Owner {
@@ -27,9 +28,8 @@ export function ownerOf(state: readonly StateResource[], config: Config): Owner 
     .flatMap(({ outputs }) => (typeof outputs?.region === "string" ? outputs.region : []));
 
   // Only this package's own program has the key `managers`. Another program may set the names in its code.
-  const settings = Object.keys(config).some(key => key.endsWith(":managers"))
-    ? parseSettings(config)
-    : undefined;
+  const allSettings = settingsOf(config);
+  const settings = allSettings.managers && wantedBy(allSettings);
   const orElse = (inState: readonly string[], configured?: string) => {
     if (inState.length > 0) return inState;
     return configured === undefined ? undefined : [configured];

@@ -4,12 +4,10 @@ import { withNewToken } from "../../../components/common/advice";
 import type { Problem } from "../../../components/common/problem";
 import { Api, ApiRefusal } from "../../common/api";
 import { CommandFailed } from "../../common/process";
+import { type ApiLogin, apiLoginOf } from "../../pulumi/api-login";
 import type { Config } from "../../pulumi/config";
 import type { StateResource } from "../../pulumi/state";
-import { parseSettings, type Wanted } from "../../pulumi/wanted";
 import type { AccountView } from "./account-view";
-
-type Login = Pick<Wanted, "token" | "endpoint">;
 
 const EXPIRED: Problem = { about: "token", what: TOKEN_EXPIRED, todo: RENEW_TOKEN };
 const EXPIRED_IN_STATE: Problem = {
@@ -36,7 +34,7 @@ export async function withWorkingToken(
   }
 
   try {
-    const { token, endpoint } = parseSettings(await readConfig());
+    const { token, endpoint } = apiLoginOf((await readConfig()).entries);
     const replaced = storedLogins(state, {}).filter(login => login.token !== token);
     const isStoredExpired = (await Promise.all(replaced.map(isExpired))).includes(true);
     if (!token)
@@ -61,23 +59,22 @@ export async function withWorkingToken(
  * Returns the different logins of the DigitalOcean providers that manage this package's resources.
  * @param env - The variables that complete a provider's settings.
  */
-function storedLogins(state: readonly StateResource[], env: NodeJS.ProcessEnv): Login[] {
+function storedLogins(state: readonly StateResource[], env: NodeJS.ProcessEnv): ApiLogin[] {
   const used = new Set(
     state.filter(({ urn }) => urn.includes("digitalocean-swarm:index:")).map(({ provider }) => provider),
   );
   const logins = state
     .filter(({ type, urn, id }) => type === "pulumi:providers:digitalocean" && used.has(`${urn}::${id}`))
-    .map(({ inputs = {} }): Login => {
+    .map(({ inputs = {} }): ApiLogin => {
       const entries = Object.entries(inputs).map(
         ([key, value]) => [`digitalocean:${key}`, { value, secret: true }] as const,
       );
-      const { token, endpoint } = parseSettings(Object.fromEntries(entries), env);
-      return { token, endpoint };
+      return apiLoginOf(Object.fromEntries(entries), env);
     });
   // The default provider stores the default endpoint, and another provider may store none.
   return logins.filter((login, i) => logins.findIndex(({ token }) => token === login.token) === i);
 }
 
-async function isExpired({ token, endpoint = process.env.DIGITALOCEAN_API_URL }: Login): Promise<boolean> {
+async function isExpired({ token, endpoint = process.env.DIGITALOCEAN_API_URL }: ApiLogin): Promise<boolean> {
   return token !== undefined && (await new Api(token, endpoint).request("GET", "account")).status === 401;
 }

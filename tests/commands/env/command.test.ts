@@ -253,6 +253,39 @@ describe("nothing is written", () => {
   });
 });
 
+describe("the configuration", () => {
+  const save = (config: object) => fake.write("Pulumi.prod.yaml", stringify({ config }));
+
+  test("the `stacks` of another project are not read", async () => {
+    save({ "blog:stacks": { blog: { compose: "missing.yaml" } }, "shop:stacks": { shop: SHOP } });
+    expect((await env("get TAG")).stdout.trim()).toBe("8.0");
+  });
+
+  test("`stacks` as JSON text is read, and is not overwritten", async () => {
+    const shop = { compose: " compose.yaml ", variables: { TAG: "8.0", DB_PASSWORD: "old-password" } };
+    save({ "shop:stacks": encrypted(JSON.stringify({ shop })) });
+    const before = configText();
+
+    expect((await env("get TAG")).stdout.trim()).toBe("8.0");
+    expect((await runCli("env set TAG", { piped: "9.0" })).error).toContain("`stacks` is one JSON text");
+    expect(configText()).toBe(before);
+  });
+
+  test("a value that cannot be read is named, and is not removed", async () => {
+    configure({ shop: { ...SHOP, variables: { ...SHOP.variables, HOSTS: ["a", "b"] } } });
+    const before = configText();
+
+    const { error } = await runCli("env set TAG", { piped: "9.0" });
+    expect(error).toBe("stacks.shop.variables.HOSTS: has several values; expected a single string");
+    expect(configText()).toBe(before);
+  });
+
+  test("a key that only a user's own program knows is no error", async () => {
+    configure({ shop: { ...SHOP, profile: "large", timeoutSeconds: "long" } });
+    expect((await env("get TAG")).stdout.trim()).toBe("8.0");
+  });
+});
+
 describe("the limit of the configuration's size", () => {
   test("`env set` stops reading a value that exceeds the limit", async () => {
     let chunks = 0;

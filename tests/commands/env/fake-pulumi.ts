@@ -62,7 +62,12 @@ function* secretsIn(option: string): Generator<[path: string, value: string]> {
 
 function printed(document: Document): string {
   const { config } = document.toJS() as { config: Record<string, unknown> };
-  return JSON.stringify(mapValues(config, value => ({ objectValue: decrypted(value), secret: true })));
+  return JSON.stringify(
+    mapValues(mapValues(config, decrypted), value => ({
+      [typeof value === "string" ? "value" : "objectValue"]: value,
+      secret: true,
+    })),
+  );
 }
 
 function pulumi(args: string[], input: string, secretOption: string): string {
