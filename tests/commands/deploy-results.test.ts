@@ -148,7 +148,8 @@ const CHANGES: [string, object[]][] = [
   [
     "added the ingress",
     [
-      ...step("create", INGRESS, "ingress"),
+      // An update that has failed early has already created the component.
+      ...step("same", INGRESS, "ingress"),
       ...step("create", `${INGRESS}$${FIREWALL}`, "ingress"),
       ...step("create", `${INGRESS}$${STACK}$${COMMAND}`, "ingress-stack-deploy"),
     ],

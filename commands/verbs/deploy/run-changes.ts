@@ -38,6 +38,7 @@ const isOfStack = ({ urn }: Step): boolean => urn.includes(`${STACK_TYPE}$`);
 /** Whether a step is about one of this package's scripts, keys or certificates, whose names mean nothing to a user. */
 const isInternal = ({ urn, type }: Step): boolean => isInPackage(urn) && /^(command|tls):/.test(type);
 const isUpload = ({ type }: Step): boolean => type.endsWith(":CopyToRemote");
+const isProxyDeployment = ({ urn }: Step): boolean => isInIngress(urn) && isDeployment(urn);
 const isOfSwarm = (step: Step): boolean => isInternal(step) && !isOfStack(step);
 
 export class RunChanges {
@@ -78,7 +79,7 @@ export class RunChanges {
     const explainedNodes = nodes.flatMap(({ explained }) => explained);
     const isExplained = ({ op, urn, type }: Step) =>
       (isFirstSwarm && op === "create" && urn.includes(`${PACKAGE}SwarmCluster$`)) ||
-      (isInIngress(urn) && this.has(INGRESS_TYPE, op)) ||
+      (isInIngress(urn) && op === this.ingressOperation()) ||
       (isInPackage(urn) &&
         type.endsWith(":Droplet") &&
         explainedNodes.some(name => urn.endsWith(`-${name}`)));
@@ -96,8 +97,13 @@ export class RunChanges {
     ];
   }
 
-  private has(type: string, op: string): boolean {
-    return this.steps.some(step => step.type === type && step.op === op);
+  /**
+   * Returns whether the update has created or deleted the whole ingress. The first deployment of the proxy shows the
+   * creation, because an update that has failed early may already have put the component into the state.
+   */
+  private ingressOperation(): "create" | "delete" | undefined {
+    if (this.steps.some(step => isProxyDeployment(step) && step.op === "create")) return "create";
+    return this.steps.some(({ type, op }) => type === INGRESS_TYPE && op === "delete") ? "delete" : undefined;
   }
 
   /** Returns the steps of an operation on the swarm's Commands whose names match a pattern. */
@@ -140,12 +146,10 @@ export class RunChanges {
   }
 
   private ingress(): string[] {
-    if (this.has(INGRESS_TYPE, "create")) return ["added the ingress"];
-    if (this.has(INGRESS_TYPE, "delete")) return ["removed the ingress"];
+    const operation = this.ingressOperation();
+    if (operation) return [operation === "create" ? "added the ingress" : "removed the ingress"];
 
-    const isDeployed = this.steps.some(
-      ({ op, urn }) => isInIngress(urn) && isDeployment(urn) && op !== "delete",
-    );
+    const isDeployed = this.steps.some(step => isProxyDeployment(step) && step.op !== "delete");
     return isDeployed ? ["deployed the ingress's proxy"] : [];
   }
 
