@@ -107,7 +107,8 @@ async function refusedMoveStartsNothing(stack: DirectStack): Promise<void> {
   await world.onControl(`docker node update --label-rm ${label} ${nodeId}`);
   await world.eventually(60, "the database to wait for a node", async () => {
     assert.deepEqual(await stack.containers("db"), []);
-    assert.match(await world.onControl("docker service ps again_db"), /Pending/);
+    // After the restart delay, the task's desired state changes from Ready to Running.
+    assert.match(await world.onControl("docker service ps again_db"), /Running +Pending/);
   });
   await world.onControl(`docker volume create again_rows && mount -t tmpfs -o size=1m small ${folder}`);
 
