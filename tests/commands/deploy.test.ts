@@ -180,7 +180,12 @@ test("the download of a provider is shown as progress", () => {
 
 test.each([
   [SCRIPT, "To clear them,"],
-  [BUCKET, "Check whether your account has an unused copy of mine. Then"],
+  ["digitalocean-swarm:index:Swarm$digitalocean:index/a:ReservedIpAssignment", "To clear them,"],
+  [BUCKET, "Your account may have an unused copy of mine. Delete such copies. Then"],
+  [
+    "digitalocean-swarm:index:NodePool$digitalocean:index/droplet:Droplet",
+    "Your account may have an unused copy of mine. Look for such copies with `digitalocean-swarm --stack prod orphans`, and delete them. Then",
+  ],
 ])("a pending operation of a %s is explained in one line and a command", (type, advice) => {
   const warning = `Attempting to deploy or update resources with 1 pending operations from previous deployment.
   * ${urnOf(type)}, interrupted while creating

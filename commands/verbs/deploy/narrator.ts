@@ -72,17 +72,20 @@ const isScriptOrNewKey = ({ op, urn, type }: StepEventMetadata): boolean =>
 
 /**
  * Rewrites Pulumi's warning about the pending operations of an interrupted update as short advice. Names the
- * resources that may have been left behind. Omits this package's scripts, which simply run again.
+ * resources that may have been left behind.
  */
 function explainPendingOperations(warning: string): string {
-  const resources = [...warning.matchAll(/^ {2}\* (.+), interrupted while creating$/gm)]
+  const urns = [...warning.matchAll(/^ {2}\* (.+), interrupted while creating$/gm)]
     .map(([, urn = ""]) => urn)
-    .filter(urn => !isInPackage(urn) || !urn.includes("$command:"))
-    .map(nameOf);
+    // This package's scripts run again, its keys exist only in the state, and it adopts the assignment of an IP.
+    .filter(urn => !isInPackage(urn) || !/\$(command|tls):|:ReservedIpAssignment::/.test(urn));
 
+  const search = urns.some(isInPackage)
+    ? "Look for such copies with `digitalocean-swarm orphans`, and delete them."
+    : "Delete such copies.";
   const advice =
-    resources.length > 0
-      ? `Check whether your account has an unused copy of ${resources.join(", ")}. Then`
+    urns.length > 0
+      ? `Your account may have an unused copy of ${urns.map(nameOf).join(", ")}. ${search} Then`
       : "To clear them,";
 
   return withStackFlag(

@@ -19,28 +19,55 @@ interface Rule {
 
 /** The provider has created a resource, did not find the resource afterwards, and has forgotten it. */
 const NOT_FOUND_AFTER_CREATION = /nil state/;
-/** The provider repeats a request after a server error, even if the request has taken effect. */
-const CREATION_WAS_REPEATED = [/POST \S+ 5\d\d /, /Error creating .*(already|unique|volume allocations)/];
+/** After these errors, a resource may exist that Pulumi does not know. A request can take effect despite a server error. */
+const CREATION_IS_UNCERTAIN = [NOT_FOUND_AFTER_CREATION, /POST \S+(?<!\/actions): 5\d\d /];
+
+const ORPHANS = "`digitalocean-swarm orphans`";
+const RUN_AGAIN = "run `pulumi up` again";
+
+/** What DigitalOcean's control panel calls each type of resource. */
+const NOUNS: Readonly<Record<string, string>> = {
+  Certificate: "certificate",
+  DnsRecord: "DNS record",
+  Droplet: "droplet",
+  Firewall: "firewall",
+  LoadBalancer: "load balancer",
+  Tag: "tag",
+  Volume: "block volume",
+  Vpc: "VPC",
+};
 
 /** The first rule that matches applies. */
 const RULES: readonly Rule[] = [
   {
     types: ["ReservedIp"],
-    errors: [NOT_FOUND_AFTER_CREATION, /POST \S+\/reserved_ips: 5\d\d /],
+    errors: CREATION_IS_UNCERTAIN,
     advice: () =>
-      "DigitalOcean may have reserved an IP that Pulumi does not know, and bills that IP. `digitalocean-swarm orphans` lists the unassigned IPs. Delete the new IP, and then run `pulumi up` again",
+      `DigitalOcean may have reserved an IP that Pulumi does not know, and bills that IP. ${ORPHANS} lists the unassigned IPs. Delete the new IP, and then ${RUN_AGAIN}`,
   },
   {
     types: ["ReservedIp", "ReservedIpAssignment"],
-    errors: [/pending event/, /unexpected state 'errored'/, NOT_FOUND_AFTER_CREATION],
+    errors: [/pending event/, /unexpected state 'errored'/],
     advice: () =>
       "DigitalOcean is still busy with the reserved IP or its droplet. In a minute, run `pulumi up`",
   },
   {
-    types: ["SshKey"],
-    errors: [NOT_FOUND_AFTER_CREATION],
+    types: ["ReservedIpAssignment"],
+    errors: [NOT_FOUND_AFTER_CREATION, /(GET|POST) \S+ 5\d\d /],
+    advice: () =>
+      `DigitalOcean may have assigned the IP without Pulumi's knowledge. That leaves nothing for ${ORPHANS} to find, because the next update adopts the assignment. In a minute, run \`pulumi up\``,
+  },
+  {
+    types: ["ReservedIpAssignment"],
+    errors: [/ 422 .*already/],
     advice: step =>
-      `DigitalOcean has added the key, but Pulumi does not know the key. ${deleteKeyAdvice(step)}`,
+      `If the droplet has a reserved IP other than ${inputOf(step, "ipAddress")}, unassign that other IP in the control panel. Otherwise an earlier request has taken effect, and the next update adopts the assignment. In both cases, ${RUN_AGAIN}`,
+  },
+  {
+    types: ["SshKey"],
+    errors: CREATION_IS_UNCERTAIN,
+    advice: step =>
+      `DigitalOcean may have added the key without Pulumi's knowledge, and ${ORPHANS} lists no keys. ${deleteKeyAdvice(step)}`,
   },
   {
     types: ["SshKey"],
@@ -65,10 +92,52 @@ const RULES: readonly Rule[] = [
     advice: ({ urn }) => `The load balancer has not started, but is billed. ${replaceBalancerAdvice(urn)}`,
   },
   {
-    types: ["Droplet", "Volume", "LoadBalancer"],
-    errors: [NOT_FOUND_AFTER_CREATION, ...CREATION_WAS_REPEATED],
+    types: ["Droplet", "Volume"],
+    errors: [/pending event/],
+    advice: () => "DigitalOcean is still busy with an earlier request. In a minute, run `pulumi up`",
+  },
+  // The provider repeats a request after a server error. If the first request has taken effect, the second is refused.
+  {
+    types: ["Droplet"],
+    errors: [/volume allocations/],
     advice: () =>
-      "DigitalOcean may have created a resource that Pulumi does not know, and bills that resource. Check with `digitalocean-swarm orphans`, and then run `pulumi up` again",
+      `A block volume is attached to another droplet. Delete that droplet if ${ORPHANS} lists it. Otherwise unmount and detach the volume. Then ${RUN_AGAIN}`,
+  },
+  {
+    types: ["Volume", "LoadBalancer"],
+    errors: [/Error creating .*(already exists|unique)/],
+    advice: step =>
+      `Your account already has ${describe(step)}. If a failed request has left that resource, ${ORPHANS} lists it. Delete the leftover resource, and then ${RUN_AGAIN}`,
+  },
+  {
+    types: ["Droplet", "Volume", "LoadBalancer"],
+    errors: CREATION_IS_UNCERTAIN,
+    advice: step =>
+      `${mayBeLeft(step)} That resource is billed. Find it with ${ORPHANS}, delete it, and then ${RUN_AGAIN}`,
+  },
+  {
+    types: ["Firewall"],
+    errors: CREATION_IS_UNCERTAIN,
+    advice: step =>
+      `${mayBeLeft(step)} That firewall would keep its ports open after you close them in the cluster's firewall. Find it with ${ORPHANS}, delete it, and then ${RUN_AGAIN}`,
+  },
+  {
+    types: ["Vpc", "DnsRecord", "Certificate"],
+    errors: CREATION_IS_UNCERTAIN,
+    advice: step =>
+      `${mayBeLeft(step)} That resource is free, so ${ORPHANS} does not list it, but it can block the next update. Delete it in the control panel, and then ${RUN_AGAIN}`,
+  },
+  {
+    types: ["Tag"],
+    errors: CREATION_IS_UNCERTAIN,
+    advice: step =>
+      `${mayBeLeft(step)} A tag is free and harmless, so ${ORPHANS} does not list it. Run \`pulumi up\` again`,
+  },
+  {
+    types: ["ProjectResources"],
+    errors: CREATION_IS_UNCERTAIN,
+    advice: () =>
+      `DigitalOcean may have moved the resources to the project. That leaves nothing for ${ORPHANS} to find. Run \`pulumi up\` again`,
   },
 ];
 
@@ -86,7 +155,7 @@ export class ProviderAdvice {
     const step = this.steps.get(urn);
     if (!step) return error;
 
-    const type = step.type.slice(step.type.lastIndexOf(":") + 1);
+    const type = shortTypeOf(step);
     const rule = RULES.find(
       ({ types, errors }) => types.includes(type) && errors.some(text => text.test(error)),
     );
@@ -102,13 +171,26 @@ function causeOf(error: string): string {
     .trim();
 }
 
+const shortTypeOf = ({ type }: StepEventMetadata): string => type.slice(type.lastIndexOf(":") + 1);
+
+const inputOf = (step: StepEventMetadata, key: string): string => String(step.new?.inputs[key]);
+
+/** Names a step's resource as the control panel does, with the name that Pulumi has generated. */
+function describe(step: StepEventMetadata): string {
+  return `the ${NOUNS[shortTypeOf(step)] ?? "resource"} ${inputOf(step, "name")}`;
+}
+
+function mayBeLeft(step: StepEventMetadata): string {
+  return `DigitalOcean may have created ${describe(step)}, which Pulumi does not know.`;
+}
+
 function deleteKeyAdvice(step: StepEventMetadata): string {
   return `Run \`doctl compute ssh-key delete ${fingerprintOf(step)}\`. Then run \`pulumi up\` again`;
 }
 
 /** Returns the MD5 fingerprint by which DigitalOcean identifies the key of an `SshKey`. */
 function fingerprintOf(step: StepEventMetadata): string {
-  const [, base64] = String(step.new?.inputs.publicKey).split(/\s+/);
+  const [, base64] = inputOf(step, "publicKey").split(/\s+/);
   // Pulumi hides a public key that is a secret.
   if (base64 === undefined) return "FINGERPRINT";
   return createHash("md5")
