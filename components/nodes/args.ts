@@ -256,7 +256,8 @@ export interface DaemonOptions {
   readonly registryMirrors?: pulumi.Input<pulumi.Input<string>[]>;
   /**
    * Registries that the engine may use without TLS or without verifying their certificate: `registry.example:5000`, or
-   * CIDR ranges. Anyone on the network path to such a registry can control what runs on the nodes. @default []
+   * CIDR ranges. Anyone on the network path to such a registry can control what runs on the nodes. The
+   * loopback range `127.0.0.0/8` is always included. @default []
    */
   readonly insecureRegistries?: pulumi.Input<pulumi.Input<string>[]>;
   /**

@@ -56,3 +56,16 @@ test("the program can turn the image's live restore off", async () => {
   const { result } = await merge({ "live-restore": false }, '{"live-restore": true}');
   expect(result()).toEqual({ ...DEFAULTS, "live-restore": false });
 });
+
+const insecure = (...registries: string[]) => ({ "insecure-registries": registries });
+
+test.each([
+  [insecure("registry.example:5000"), {}, insecure("registry.example:5000", "127.0.0.0/8")],
+  [insecure(), {}, insecure("127.0.0.0/8")],
+  [insecure("127.0.0.0/8", "10.0.0.0/8"), {}, insecure("127.0.0.0/8", "10.0.0.0/8")],
+  [{}, insecure("image.example"), insecure("image.example", "127.0.0.0/8")],
+])("a list of insecure registries keeps the loopback range: %j over %j", async (wanted, there, expected) => {
+  const merged = (await merge(wanted, JSON.stringify(there))).result();
+  expect(merged).toEqual({ ...DEFAULTS, ...expected });
+  expect((await merge(wanted, JSON.stringify(merged))).stdout).toBe("");
+});

@@ -9,6 +9,11 @@ import json
 import os
 import sys
 
+# The image store serves plain HTTP on a loopback address. Docker 29.10 exempts that range from TLS only if
+# "insecure-registries" is missing: https://github.com/moby/moby/pull/53868
+# The range is added here, because a change of the program's settings would restart all running engines.
+LOOPBACK = "127.0.0.0/8"
+
 
 def main(wanted: str, file: str) -> None:
     with open(wanted) as opened:
@@ -21,6 +26,9 @@ def main(wanted: str, file: str) -> None:
             f'{file} in the droplet\'s image turns on "live-restore", with which Docker cannot start in a'
             " swarm. Remove that key from the image, or set `live-restore: false` in `daemon.raw`"
         )
+    registries = merged.get("insecure-registries")
+    if isinstance(registries, list) and LOOPBACK not in registries:
+        merged["insecure-registries"] = [*registries, LOOPBACK]
     if merged != there:
         write(file, merged)
         print("changed")
