@@ -132,6 +132,7 @@ const NO_TRIGGERS = [
   "address",
   "http_ranges",
   "origin",
+  "was_deployed",
 ];
 /** The contents of a stack's configs, or their versions. No kept stack has secrets. */
 interface ByKind {
