@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 
 /**
- * How the type path in each resource's URN ended in release 6a7ebbe. Each resource has since moved into a child component,
+ * How the type path in each resource's URN ended in version 0.1.0. Each resource has since moved into a child component,
  * which changed its URN.
  */
 const FORMER_TYPES = {
@@ -10,7 +10,7 @@ const FORMER_TYPES = {
   dockerApi: "DockerApi",
 } as const;
 
-/** Returns the URN that a resource had in release 6a7ebbe, for use in the resource's `aliases`. */
+/** Returns the URN that a resource had in version 0.1.0, for use in the resource's `aliases`. */
 export function formerly(
   kind: keyof typeof FORMER_TYPES,
   name: string,

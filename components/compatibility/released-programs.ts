@@ -1,5 +1,5 @@
 /**
- * Keeps programs and configurations written for the releases 6a7ebbe and 05cfbd2 working unchanged. This file
+ * Keeps programs and configurations written for the versions 0.1.0 and 0.2.0 working unchanged. This file
  * translates the deprecated names to the current ones, so that no other code has to handle them.
  */
 import * as pulumi from "@pulumi/pulumi";
@@ -75,7 +75,7 @@ export class SwarmCluster extends TodaysCluster {
   }
 }
 
-/** In release 6a7ebbe, `dockerApi` was a single Output, so existing programs may call `dockerApi.apply`. */
+/** In version 0.1.0, `dockerApi` was a single Output, so existing programs may call `dockerApi.apply`. */
 export function addApplyToDockerApi({ dockerApi }: TodaysCluster): void {
   // The added property is not enumerable, which keeps it out of the stack's outputs.
   if (dockerApi)

@@ -54,7 +54,7 @@ export function stacksIn(state: LastState): LastStack[] {
 }
 
 /**
- * Parses the values that a script received on stdin. The current format is JSON. Releases 6a7ebbe and 05cfbd2 sent
+ * Parses the values that a script received on stdin. The current format is JSON. Versions 0.1.0 and 0.2.0 sent
  * `KEY='value'` lines followed by the script.
  */
 export function valuesIn(stdin: unknown): Readonly<Record<string, string | number | undefined>> {

@@ -1,10 +1,13 @@
 /**
  * The version of the state format that this package writes. Increase it with any change that an older version of the
- * package would undo or damage. The releases 6a7ebbe, 05cfbd2, 730d06d and fc6bd78 write the formats 1 to 4, and
- * d403bee4 writes format 4 too. c2302c0a writes format 5, and would prune the backups that format 6 keeps.
- * b64a5605 writes format 6, and would close the image store's port, and prune the last backup without doubt.
- * 3fa4e2bd writes format 7, and would end a rollback with any deployment. a15101f3 writes format 8, and would start
- * a service on an abandoned copy of its data.
+ * package would undo or damage. That older version then refuses to update the cluster. The earlier formats are:
+ *
+ * - 1 to 3: versions 0.1.0 to 0.3.0.
+ * - 4: versions 0.4.0 and 0.5.0.
+ * - 5: version 0.6.0. It would prune backups that later versions keep.
+ * - 6: version 0.7.0. It would close the image store's port, and prune the last backup that is known to be complete.
+ * - 7: version 0.8.0. It would end a rollback with any deployment.
+ * - 8: version 0.9.0. It would start a service on an abandoned copy of its data.
  */
 export const STATE_FORMAT = 9;
 

@@ -28,7 +28,7 @@ export interface LastLeave {
   readonly identity: string;
   readonly nodeId: string;
   /**
-   * Whether the Command stores its script in the state, as in releases 6a7ebbe and 05cfbd2. Those scripts do not check
+   * Whether the Command stores its script in the state, as in versions 0.1.0 and 0.2.0. Those scripts do not check
    * for data loss.
    */
   readonly isUnguarded: boolean;
@@ -74,7 +74,7 @@ export class LastSwarm {
     });
 
     return {
-      // Join Commands of release 6a7ebbe have no trigger for `generation` and `reconcile`, so assume the defaults: "0 "
+      // Join Commands of version 0.1.0 have no trigger for `generation` and `reconcile`, so assume the defaults: "0 "
       // means generation 0 and an empty `reconcile`.
       join: joined && { ...joinInputsOf(joined), rejoinTrigger: joined.triggers?.[1] ?? "0 " },
       copiedTo: this.copies.get(`${this.namePrefix}-${name}-scripts`)?.remotePath,
@@ -128,7 +128,7 @@ export class LastSwarm {
   }
 
   /**
-   * The names of the rotation Commands that release 6a7ebbe created. They are recognized by their missing `update`
+   * The names of the rotation Commands that version 0.1.0 created. They are recognized by their missing `update`
    * property, which later releases always set.
    */
   public get formerRotations(): string[] {

@@ -1,7 +1,6 @@
 /**
- * Supports clusters that were created by two earlier releases of this package, commits 6a7ebbe and 05cfbd2. Their Pulumi
- * states have a partly different format, and upgrading the package must not change those clusters. tests/upgrade contains
- * states from both commits.
+ * Supports clusters that versions 0.1.0 and 0.2.0 have created. Their Pulumi states have a partly different format, and
+ * upgrading the package must not change those clusters. tests/upgrade contains states of both versions.
  */
 import { isDeepStrictEqual } from "node:util";
 
@@ -22,7 +21,7 @@ interface Rejoin {
 
 /**
  * Returns the trigger that makes every host join again when `generation` or `reconcile` changes. Join Commands created by
- * commit 6a7ebbe lack this trigger. They get it only once the user sets one of the two options, so that upgrading this
+ * version 0.1.0 lack this trigger. They get it only once the user sets one of the two options, so that upgrading this
  * package makes no host join again.
  */
 export function rejoinTriggers(
@@ -36,10 +35,10 @@ export function rejoinTriggers(
 }
 
 /**
- * Returns whether running nodes already have the desired `daemon` settings. Nodes created by commit 05cfbd2 got them at
+ * Returns whether running nodes already have the desired `daemon` settings. Nodes created by version 0.2.0 got them at
  * their first boot, so upgrading this package must not update those nodes.
  *
- * @param firstManager - The name of the first manager. If no scripts were ever uploaded to that manager, commit 05cfbd2
+ * @param firstManager - The name of the first manager. If no scripts were ever uploaded to that manager, version 0.2.0
  * created the cluster.
  * @param versionAndMaintenance - The Docker version and `maintenance` value that the program requests now, as one string.
  */
@@ -58,12 +57,12 @@ export function gotDaemonSettingsAtBoot(
 }
 
 /**
- * Returns the stdin that commit 05cfbd2 gave a pool's reconcile Command, or `undefined` if the pool's settings have
+ * Returns the stdin that version 0.2.0 gave a pool's reconcile Command, or `undefined` if the pool's settings have
  * changed since. Reusing that stdin keeps the Command from running, so an upgrade of this package works even while a
  * node is down.
  *
  * @param lastStdin - The old Command's stdin: a script with its parameters in the second-to-last line.
- * @param savedSettings - The pool settings that commit 05cfbd2 saved in Pulumi's state before applying them. If applying them
+ * @param savedSettings - The pool settings that version 0.2.0 saved in Pulumi's state before applying them. If applying them
  * failed, the nodes may have only some of them. Undefined after the first successful `pulumi up` with this version.
  */
 export function reusableLegacyStdin(
@@ -86,7 +85,7 @@ export function reusableLegacyStdin(
 }
 
 /**
- * Commit 6a7ebbe created Commands to rotate the tokens and the root CA. Deleting those Commands would fail, because
+ * Version 0.1.0 created Commands to rotate the tokens and the root CA. Deleting those Commands would fail, because
  * their delete scripts refuse to undo a rotation. So this function keeps them in the state as Commands that do nothing.
  */
 export function retireRotations({ namePrefix, toControl, last, parent }: SwarmContext): void {

@@ -8,6 +8,7 @@ import type { StateResource } from "../../commands/pulumi/state";
 import { accountChecker } from "../../commands/verbs/status/account";
 import { revealSecrets } from "../../components/last-state/secrets";
 import { textOf } from "../upgrade/kept-state";
+import { commitOf } from "../upgrade/released-program";
 
 export type Values = Record<string, unknown>;
 
@@ -19,7 +20,7 @@ export class AccountOfState {
   public token = "lab";
   public readonly requests: string[] = [];
 
-  public constructor(name = "a15101f3-ingress") {
+  public constructor(name = `${commitOf("0.9.0")}-ingress`) {
     const kept = JSON.parse(textOf(`${name}.json.gz`), revealSecrets) as {
       state: { deployment: { resources: StateResource[] } };
     };

@@ -5,6 +5,7 @@ import { buildReport } from "../../commands/verbs/status/report";
 import { KEPT_STATES } from "../upgrade/kept-state";
 import { AccountOfState, type Values } from "./account-of-state";
 import { CLUSTER, found, NOW } from "./fixtures";
+import { commitOf } from "../upgrade/released-program";
 
 const FIREWALL = /^firewalls\/d4b6/;
 const INGRESS_FIREWALL = /^firewalls\/b242/;
@@ -33,8 +34,8 @@ async function problemsAfter(edit: Edit, options?: Parameters<AccountOfState["ch
   return (await account.check(options)).findings.map(({ what, todo }) => `${what}. ${todo}`);
 }
 
-// The stacks of 6a7ebbe lack the outputs that any command needs.
-const STATES = readdirSync(KEPT_STATES).filter(file => !file.startsWith("6a7ebbe"));
+// The stacks of 0.1.0 lack the outputs that any command needs.
+const STATES = readdirSync(KEPT_STATES).filter(file => !file.startsWith(commitOf("0.1.0")));
 
 test.each(STATES.map(file => file.replace(".json.gz", "")))(
   "an account that matches the state %s has no problem, and each resource is requested",

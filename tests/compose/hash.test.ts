@@ -66,7 +66,7 @@ test.each<[string, Parameters<typeof hash>]>([
 test.each([
   [0o644, 0o755],
   [0o664, 0o775],
-])("ordinary files keep the hash of fc6bd78, so that no migration runs again", (plain, executable) => {
+])("ordinary files keep the hash of 0.4.0, so that no migration runs again", (plain, executable) => {
   const files = { "src/deep/run.sh": "b", "src-b": "c", Src: "d", "src/a.log": "e" };
   const touch = (file: string) => {
     symlinkSync("a", `${file}.link`);

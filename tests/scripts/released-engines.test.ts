@@ -9,7 +9,7 @@ interface Kept {
 }
 
 // Later states do not have their scripts. The takeovers on the lab see that no engine restarts.
-test.each(keptStates().filter(([name]) => /^(6a7ebbe|05cfbd2)-secured$/.test(name)))(
+test.each(keptStates().filter(([name]) => ["0.1.0-secured", "0.2.0-secured"].includes(name)))(
   "an engine that serves its API as in the state %s is not restarted",
   async (_, { state }) => {
     const { resources } = state.deployment as { resources: Kept[] };

@@ -45,7 +45,7 @@ test.each<[string, Partial<SwarmClusterArgs>, State, string[]]>([
   ["a cluster that was made with this edition", {}, { ...joined("0 "), ...copied(COPY) }, WORKERS],
   ["an upgrade", {}, { ...joined("0 "), ...copied(OTHER) }, []],
   ["the `up` after an upgrade", {}, joined("0 "), []],
-  ["a cluster of 6a7ebbe", {}, joined(), []],
+  ["a cluster of 0.1.0", {}, joined(), []],
   ["another `reconcile`", { swarm: { reconcile: "1" } }, joined("0 "), WORKERS],
   ["the same `reconcile` in another edition", { swarm: { reconcile: "1" } }, joined("0 1"), []],
   [

@@ -1,4 +1,4 @@
-/** Tests all that programs of 6a7ebbe and 05cfbd2 use of this package. `npm run check` tests the types. */
+/** Tests all that programs of 0.1.0 and 0.2.0 use of this package. `npm run check` tests the types. */
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
@@ -30,7 +30,7 @@ import { quiet, startRecording, valueOf } from "./mocks";
 
 const { InvalidArgsError, raise, Swarm, SwarmCluster, validate } = everything;
 
-/** Every argument that 6a7ebbe had, with its types. */
+/** Every argument that 0.1.0 had, with its types. */
 const availability: Availability = "drain";
 const first: NodeArgs = {
   size: "s-2vcpu-4gb",

@@ -2,7 +2,7 @@ import type { Inputs } from "../../components/swarm/commands/script";
 import { reusableLegacyStdin } from "../../components/swarm/released-states";
 import { keptStates } from "../upgrade/kept-state";
 
-const { resources } = new Map(keptStates()).get("05cfbd2-default")?.state.deployment as {
+const { resources } = new Map(keptStates()).get("0.2.0-default")?.state.deployment as {
   resources: { urn: string; inputs: { stdin: string } }[];
 };
 const sent = resources.find(({ urn }) => urn.endsWith("manager-reconcile"))?.inputs ?? { stdin: "" };
@@ -21,7 +21,7 @@ const SAME: Inputs["reconcile-pool"] = {
   ROSTER: JSON.parse(valueOf("roster")) as [],
 };
 
-test("a pool of 05cfbd2 is not reconciled if nothing has changed", () => {
+test("a pool of 0.2.0 is not reconciled if nothing has changed", () => {
   expect(reusableLegacyStdin(sent.stdin, undefined, SAME)).toBe(sent.stdin);
 });
 

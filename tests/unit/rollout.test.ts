@@ -80,8 +80,8 @@ test("in a cluster that has nodes the Commands run in turn when they are created
 
 describe("settings of the engine", () => {
   const daemon = { registryMirrors: ["https://mirror.example"] };
-  /** Returns a state of 05cfbd2, which has joins and no copies of scripts. `text` is what was last rolled out. */
-  const of05cfbd2 = (text?: string): MockOptions => ({
+  /** Returns a state of 0.2.0, which has joins and no copies of scripts. `text` is what was last rolled out. */
+  const stateOfEarlyVersion = (text?: string): MockOptions => ({
     answers: {
       ...USED.answers,
       readStackResourceOutputs: () => ({
@@ -114,8 +114,8 @@ describe("settings of the engine", () => {
     ["with nothing else", { daemon }, undefined, false],
     ["with the maintenance that it has had", { daemon, maintenance: "spring" }, "any spring", false],
     ["with another maintenance", { daemon, maintenance: "summer" }, "any spring", true],
-  ])("count as applied in a cluster of 05cfbd2: %s", async (_, args, text, runs) => {
-    const { rolls } = await commandsOf(args, of05cfbd2(text));
+  ])("count as applied in a cluster of 0.2.0: %s", async (_, args, text, runs) => {
+    const { rolls } = await commandsOf(args, stateOfEarlyVersion(text));
     const update = rolls.filter(({ name }) => name.endsWith("-update"));
     expect(update).toHaveLength(5);
     for (const { inputs } of update) expect(inputs.create !== undefined).toBe(runs);

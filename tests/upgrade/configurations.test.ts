@@ -6,13 +6,14 @@ import { readConfig } from "../../components/program/config";
 import { type Example, examplesIn, keysOf } from "../docs/yaml-examples";
 import { needing } from "../needs";
 import { configure, GOOD } from "../unit/stack-config";
-import { hasReleased, RELEASED } from "./released-program";
+import { hasReleased, RELEASED, commitOf, type Version } from "./released-program";
 
 const git = (...args: string[]) =>
   spawnSync("git", args, { cwd: path.join(__dirname, "../.."), encoding: "utf8" }).stdout;
 
-/** Returns the configurations of a released commit: its own stack's, and the examples of its pages. */
-function configurationsOf(commit: string): Example[] {
+/** Returns the configurations of a released version: its own stack's, and the examples of its pages. */
+function configurationsOf(version: Version): Example[] {
+  const commit = commitOf(version);
   const pages = git("ls-tree", "-r", "--name-only", commit)
     .split("\n")
     .filter(file => file.endsWith(".md"));

@@ -1,4 +1,5 @@
 /** The states that released versions left behind, for the tests of upgrades. */
+import * as assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
@@ -6,6 +7,7 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import type { Deployment } from "@pulumi/pulumi/automation";
 
 import type { StackConfig } from "../../lab/drivers";
+import { commitOf, RELEASED } from "./released-program";
 
 /** The stack's name, which is part of every URN. */
 export const KEPT_STACK = "lab";
@@ -27,12 +29,15 @@ const CERTIFICATE_ENDS = /(?<="validityEndTime":")[^"]+/g;
 /** The keys that hold paths of the machine that a state was made on. */
 const LEFT_OUT = ["sourcePosition", "stackTrace"];
 
-/** Reads all states, by the names of their files. */
+/** Reads all states. Each has a name such as `0.9.0-ingress`. */
 export function keptStates(): [name: string, kept: KeptState][] {
-  return readdirSync(KEPT_STATES).map(file => [
-    path.basename(file, ".json.gz"),
-    JSON.parse(textOf(file)) as KeptState,
-  ]);
+  return readdirSync(KEPT_STATES).map(file => {
+    const version =
+      RELEASED.find(released => file.startsWith(`${commitOf(released)}-`)) ??
+      assert.fail(`${file} is the state of no released version`);
+    const name = path.basename(file, ".json.gz").replace(commitOf(version), version);
+    return [name, JSON.parse(textOf(file)) as KeptState];
+  });
 }
 
 /** Reads one file as text. */

@@ -10,7 +10,7 @@ import { CliDriver, CLUSTER } from "../../lab/drivers/cli";
 import { needing } from "../needs";
 import { withEditedScripts } from "./edited-scripts";
 import { KEPT_STACK, type KeptState, keptStates } from "./kept-state";
-import { isBefore, programFor } from "./released-program";
+import { isBefore, programFor, type Version } from "./released-program";
 
 const test = needing("pulumi");
 
@@ -34,7 +34,7 @@ const TIMERS = [...NODES, "db-0"].flatMap(node =>
 /** The copies of the scripts, which each version replaces. */
 const COPIES = MANAGERS.map(node => `${node}-scripts`);
 
-/** The upgrade from fc6bd78 deploys the proxy again, as the changelog says. It deploys no other stack. */
+/** The upgrade from 0.4.0 deploys the proxy again, as the changelog says. It deploys no other stack. */
 const PROXY = ["ingress-stack-deploy", "ingress-stack-scripts"];
 /** It is updated in place, for its timeout and the PROXY protocol, and keeps its address. */
 const BALANCER = "LoadBalancer ingress";
@@ -48,7 +48,7 @@ const MADE = [
   ...["default", "docker-api", "managers-settings", "rotation", "data", "delete-data"],
   ...NODES.flatMap(node => [`${node}-scripts`, `${node}-image-cleanup`]),
   ...["shop-stack-mounts", "ingress-stack-mounts"],
-  // 6a7ebbe gave nodes no names.
+  // 0.1.0 gave nodes no names.
   ...["manager-reconcile", "worker-reconcile"],
 ];
 
@@ -203,14 +203,14 @@ describe.each(keptStates())("the cluster of %s", (title, kept) => {
     const { same = [], update = [], create = [], delete: gone = [], ...others } = await preview(kept);
     const proxy = resources
       .map(({ urn }) => nameOf(urn))
-      .filter(name => title.includes("fc6bd78") && PROXY.includes(name));
+      .filter(name => title.startsWith("0.4.0-") && PROXY.includes(name));
     const timers = "digitalocean-swarm:volumeBackups" in kept.config ? TIMERS : [];
     expect(Object.values(others).flat()).toEqual(expect.arrayContaining(proxy));
     expect([...RUNS_ANEW, ...timers, ...COPIES, ...proxy]).toEqual(
       expect.arrayContaining(Object.values(others).flat()),
     );
     expect(GONE).toEqual(expect.arrayContaining(gone));
-    // No deletion may run a script: 6a7ebbe's would turn the Docker API off, or refuse the deletion of a rotation.
+    // No deletion may run a script: 0.1.0's would turn the Docker API off, or refuse the deletion of a rotation.
     const runAtDeletion = resources.filter(({ inputs }) => inputs?.delete).map(({ urn }) => nameOf(urn));
     const deleted = [...gone, ...Object.values(others).flat()];
     expect(deleted.filter(one => runAtDeletion.includes(one))).toEqual([]);
@@ -226,8 +226,8 @@ describe.each(keptStates())("the cluster of %s", (title, kept) => {
   });
 });
 
-/** The states of a15101f3 and of later releases. Their upgrade may have only the steps that any change of a script causes. */
-const RECENT_STATES = keptStates().filter(([title]) => !isBefore(title.replace(/-.*/, ""), "a15101f3"));
+/** The states of 0.9.0 and of later releases. Their upgrade may have only the steps that any change of a script causes. */
+const RECENT_STATES = keptStates().filter(([title]) => !isBefore(title.replace(/-.*/, "") as Version, "0.9.0"));
 
 describe.each(RECENT_STATES)("the cluster of %s", (_title, kept) => {
   test("gets new scripts, and nothing else changes", async () => {

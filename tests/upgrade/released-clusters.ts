@@ -1,4 +1,4 @@
-/** The clusters that upgrades from released commits are tested with. */
+/** The clusters that upgrades from released versions are tested with. */
 import * as assert from "node:assert/strict";
 import * as path from "node:path";
 
@@ -16,7 +16,7 @@ import { awaiting } from "../e2e/images/images";
 import type { World } from "../e2e/runner/world";
 import { BASE, managers, workers } from "../e2e/scenarios/cluster/configs";
 import { operatorAddress } from "../e2e/security/hosts";
-import { BUILD_CONTEXT, isBefore, withData } from "./released-program";
+import { BUILD_CONTEXT, isBefore, withData, type Version } from "./released-program";
 
 type Config = Readonly<Record<string, unknown>>;
 
@@ -81,7 +81,7 @@ const SHOP = {
 /**
  * With an ingress behind a load balancer, and a stack that is built.
  *
- * @param hasRecords - Whether the released commit records its releases in the swarm.
+ * @param hasRecords - Whether the released version records its releases in the swarm.
  */
 const withIngress =
   (hasRecords: boolean): Cluster =>
@@ -144,7 +144,7 @@ const JOBS = {
 
 const DATABASE_PORTS = [5432, 15432];
 
-/** With data, volume backups, alerts and a job. The released commit takes a backup, and the current code restores it. */
+/** With data, volume backups, alerts and a job. The released version takes a backup, and the current code restores it. */
 const withBackups: Cluster = (world, use) =>
   Storage.with(world, storage =>
     withHeartbeat(world, (url, pings) => {
@@ -191,24 +191,24 @@ const withBackups: Cluster = (world, use) =>
     }),
   );
 
-/** Returns the clusters of a released commit, by name. */
-export function clustersOf(commit: string): Readonly<Record<string, Cluster>> {
+/** Returns the clusters of a released version, by name. */
+export function clustersOf(version: Version): Readonly<Record<string, Cluster>> {
   const plain =
     (recipe: Recipe): Cluster =>
     (_world, use) =>
       use(recipe);
   const small = { managers: managers(1), workers: workers(2), controlEndpoint: "firstManager" };
-  const data = ["730d06d", "fc6bd78", "d403bee4"].includes(commit)
+  const data = ["0.3.0", "0.4.0", "0.5.0"].includes(version)
     ? plain({ configs: [withData()], redeploy: { config: withData(OTHER_TIMEOUT) } })
     : withBackups;
   return {
     default: plain({ configs: [BASE] }),
     secured,
-    // 05cfbd2 had no such key.
-    ...(commit === "05cfbd2" ? {} : { "first manager's": plain({ configs: [small] }) }),
-    ...(["6a7ebbe", "05cfbd2"].includes(commit) ? {} : { data }),
-    ...(["6a7ebbe", "05cfbd2", "730d06d"].includes(commit)
+    // 0.2.0 had no such key.
+    ...(version === "0.2.0" ? {} : { "first manager's": plain({ configs: [small] }) }),
+    ...(["0.1.0", "0.2.0"].includes(version) ? {} : { data }),
+    ...(["0.1.0", "0.2.0", "0.3.0"].includes(version)
       ? {}
-      : { ingress: withIngress(!isBefore(commit, "3fa4e2bd")) }),
+      : { ingress: withIngress(!isBefore(version, "0.8.0")) }),
   };
 }

@@ -2,14 +2,14 @@ import { execFileSync } from "node:child_process";
 
 import { dependencies, devDependencies } from "../../package.json";
 import { needing } from "../needs";
-import { RELEASED } from "./released-program";
+import { RELEASED, commitOf } from "./released-program";
 
 const test = needing("history");
 
-for (const commit of RELEASED)
-  test(`a fresh clone has every package that ${commit} imports`, () => {
+for (const version of RELEASED)
+  test(`a fresh clone has every package that ${version} imports`, () => {
     const files = [":(glob)*.ts", "components/*.ts"];
-    const lines = execFileSync("git", ["grep", "-h", "^import ", commit, "--", ...files], {
+    const lines = execFileSync("git", ["grep", "-h", "^import ", commitOf(version), "--", ...files], {
       encoding: "utf8",
     });
     const imported = new Set(lines.match(/(?<= from ")(?!node:)(@[\w-]+\/)?\w[\w.-]*/g));

@@ -7,24 +7,37 @@ import { managers, workers } from "../e2e/scenarios/cluster/configs";
 
 const ROOT = path.join(__dirname, "../..");
 
-/** The commits that count as released: their programs, configurations and stacks must keep working. */
-export const RELEASED = [
-  "6a7ebbe",
-  "05cfbd2",
-  "730d06d",
-  "fc6bd78",
-  "d403bee4",
-  "c2302c0a",
-  "b64a5605",
-  "3fa4e2bd",
-  "a15101f3",
-  "52a2b0a6",
-  "3334d852",
-] as const;
+/**
+ * The commit of each released version, oldest first. The programs, configurations and stacks of these versions must keep
+ * working. All other code calls a release by its version.
+ */
+const COMMITS = {
+  "0.1.0": "6a7ebbe",
+  "0.2.0": "05cfbd2",
+  "0.3.0": "730d06d",
+  "0.4.0": "fc6bd78",
+  "0.5.0": "d403bee4",
+  "0.6.0": "c2302c0a",
+  "0.7.0": "b64a5605",
+  "0.8.0": "3fa4e2bd",
+  "0.9.0": "a15101f3",
+  "0.10.0": "52a2b0a6",
+  "0.11.0": "3334d852",
+} as const;
 
-/** Returns whether a commit was released before a release. A commit that is not in `RELEASED` yet counts as the newest. */
-export function isBefore(commit: string, release: (typeof RELEASED)[number]): boolean {
-  return RELEASED.slice(0, RELEASED.indexOf(release)).some(earlier => earlier === commit);
+export type Version = keyof typeof COMMITS;
+
+export const RELEASED = Object.keys(COMMITS) as readonly Version[];
+
+export const commitOf = (version: Version): string => COMMITS[version];
+
+export const isBefore = (version: Version, other: Version): boolean =>
+  RELEASED.indexOf(version) < RELEASED.indexOf(other);
+
+/** Returns the commit of a released version. Returns any other Git revision unchanged. */
+export function revisionOf(versionOrRevision: string): string {
+  const version = RELEASED.find(released => released === versionOrRevision);
+  return version ? commitOf(version) : versionOrRevision;
 }
 
 /** The folder that a stack is built from, relative to the program's folder. */
@@ -67,32 +80,32 @@ export const withData = (more: object = {}, jobs?: object) => ({
   }),
 });
 
-/** Returns whether git has a released commit: a shallow clone has none. */
-export function hasReleased(commit: string): boolean {
-  return spawnSync("git", ["cat-file", "-e", `${commit}^{commit}`], { cwd: ROOT }).status === 0;
+/** Returns whether git has the commit of a release: a shallow clone has none. */
+export function hasReleased(version: Version): boolean {
+  return spawnSync("git", ["cat-file", "-e", `${commitOf(version)}^{commit}`], { cwd: ROOT }).status === 0;
 }
 
-/** Puts the sources of a commit into a new directory, with a link to the current packages. */
-export function checkOut(commit: string, dir: string): void {
+/** Puts the sources of a released version, or of any commit, into a new directory, with a link to the current packages. */
+export function checkOut(version: string, dir: string): void {
   mkdirSync(dir, { recursive: true });
   const script =
     "set -o pipefail; git archive \"$1\" ':(exclude)tests' ':(exclude)docs' ':(exclude)lab' | tar -x -C \"$2\"";
-  const { status, stderr } = spawnSync("bash", ["--norc", "-c", script, "bash", commit, dir], {
+  const { status, stderr } = spawnSync("bash", ["--norc", "-c", script, "bash", revisionOf(version), dir], {
     cwd: ROOT,
     encoding: "utf8",
   });
-  if (status !== 0) throw new Error(`git did not give the program of ${commit}: ${stderr}`);
+  if (status !== 0) throw new Error(`git did not give the program of ${version}: ${stderr}`);
   symlinkSync(path.join(ROOT, "node_modules"), path.join(dir, "node_modules"));
 }
 
 /**
- * Puts the program of a released commit into a directory. It runs with the current packages; `zod` is installed only for it.
+ * Puts the program of a released version, or of any commit, into a directory. It runs with the current packages; `zod` is installed only for it.
  *
  * @param dir - The directory to create.
  * @returns The program's entry file.
  */
-export function releasedProgram(commit: string, dir: string): string {
-  checkOut(commit, dir);
+export function releasedProgram(version: string, dir: string): string {
+  checkOut(version, dir);
   cpSync(WITH_STACKS, programFor(withData(), dir));
   // That program imports the reader of the configuration, which was in the top of components/ until 0.10.0.
   if (existsSync(path.join(dir, "components/config.ts"))) {
@@ -107,7 +120,7 @@ export function releasedProgram(commit: string, dir: string): string {
   return programFor({}, dir);
 }
 
-/** Returns the entry file of the program that takes a configuration, in the folder of a released commit or in this one. */
+/** Returns the entry file of the program that takes a configuration, in the folder of a released version or in this one. */
 export function programFor(config: object = {}, dir = ROOT): string {
   return path.join(dir, "app:stacks" in config ? path.relative(ROOT, WITH_STACKS) : "index.ts");
 }

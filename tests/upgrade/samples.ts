@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 
-import { isBefore, RELEASED } from "./released-program";
+import { isBefore, RELEASED, commitOf, type Version } from "./released-program";
 
 /** It has a folder for each commit. */
 export const SAMPLES = path.join(__dirname, "samples");
@@ -10,8 +10,8 @@ export const SAMPLES = path.join(__dirname, "samples");
 export const SAMPLE_STACK = "samples";
 
 /** Earlier commits lack the commands that make the samples. */
-export const hasSamples = (commit: string): boolean => !isBefore(commit, "a15101f3");
-export const SAMPLED_COMMITS = RELEASED.filter(hasSamples);
+export const hasSamples = (version: Version): boolean => !isBefore(version, "0.9.0");
+export const SAMPLED_COMMITS = RELEASED.filter(hasSamples).map(commitOf);
 
 /** The spec of a config of the swarm, as the Engine API returns it. */
 export interface ConfigSpec {

@@ -34,6 +34,6 @@ export const CASES = {
     title: "`pulumi up --yes`, a variable",
     change: "variable",
     command: "pulumi up --yes",
-    baseline: "3fa4e2bd",
+    baseline: "0.8.0",
   },
 } as const satisfies Record<string, Case>;

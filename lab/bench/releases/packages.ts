@@ -5,7 +5,7 @@ import * as path from "node:path";
 
 import execa from "execa";
 
-import { checkOut } from "../../../tests/upgrade/released-program";
+import { checkOut, revisionOf } from "../../../tests/upgrade/released-program";
 
 const ROOT = path.resolve(__dirname, "../../..");
 const BUILD_MS = 600_000;
@@ -27,7 +27,7 @@ export async function compile(version: string, scratch: string): Promise<string>
     return ROOT;
   }
 
-  const { stdout: commit } = await execa("git", ["rev-parse", "--verify", version], { cwd: ROOT });
+  const { stdout: commit } = await execa("git", ["rev-parse", "--verify", revisionOf(version)], { cwd: ROOT });
   const folder = path.join(scratch, "packages", commit);
   if (existsSync(folder)) return folder;
 

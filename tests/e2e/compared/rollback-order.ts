@@ -4,11 +4,11 @@ import * as assert from "node:assert/strict";
 import { deployDirectly, type DirectStack } from "../clients/direct-stack";
 import { uploadScriptsOf } from "../fixtures/released-scripts";
 import { shell } from "../fixtures/workloads";
-import { needsCommit } from "../runner/scenario";
+import { needsRelease } from "../runner/scenario";
 import { assertStatus, READY, routed, serving } from "./app";
 
 /** Version 0.9.0, whose specs have no rollback order if the compose file sets the update's order. */
-const WITHOUT_ORDER = "a15101f3";
+const WITHOUT_ORDER = "0.9.0";
 
 function fileOf(stack: DirectStack, status: number): object {
   const deploy = { update_config: { order: "start-first" } };
@@ -28,7 +28,7 @@ export async function rollbackOrder(stack: DirectStack): Promise<void> {
 
 export async function rollbackOrderAfterUpgrade(stack: DirectStack): Promise<void> {
   const { world, name } = stack;
-  needsCommit(WITHOUT_ORDER);
+  needsRelease(WITHOUT_ORDER);
   const scripts = await uploadScriptsOf(world, WITHOUT_ORDER);
   const { code, stderr } = await deployDirectly(world, name, fileOf(stack, 200), READY, scripts);
   assert.equal(code, 0, stderr);

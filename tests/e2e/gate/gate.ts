@@ -4,7 +4,7 @@ import * as assert from "node:assert/strict";
 import { ask } from "../clients/account-api";
 import { must } from "../faults/fault";
 import { DOMAIN } from "../ingress/app";
-import { needsCommit, type Scenario } from "../runner/scenario";
+import { needsRelease, type Scenario } from "../runner/scenario";
 import type { World } from "../runner/world";
 import { DAILY_WORK } from "./daily-work";
 import { Parts } from "./parts";
@@ -15,7 +15,7 @@ export const SHORT_GATE: Scenario = {
   name: "gate: the daily work of the README succeeds on a cluster that the last release has created",
   gate: "short",
   async run(world) {
-    needsCommit(LAST_RELEASE);
+    needsRelease(LAST_RELEASE);
     const parts = await Parts.begin(world);
 
     await Shop.with(world, async shop => {

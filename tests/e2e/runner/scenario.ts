@@ -2,7 +2,7 @@ import * as assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 
-import { hasReleased } from "../../upgrade/released-program";
+import { hasReleased, type Version } from "../../upgrade/released-program";
 import type { World } from "./world";
 
 /** One promise of the project, and the test of it. */
@@ -67,7 +67,7 @@ export function needs(...programs: readonly string[]): string[] {
   });
 }
 
-/** @throws Skipped if this clone lacks a released commit. */
-export function needsCommit(commit: string): void {
-  if (!hasReleased(commit)) throw new Skipped(`git has no commit ${commit} here: this clone is shallow`);
+/** @throws Skipped if this clone lacks the commit of a released version. */
+export function needsRelease(version: Version): void {
+  if (!hasReleased(version)) throw new Skipped(`git has no commit of ${version} here: this clone is shallow`);
 }

@@ -11,7 +11,7 @@ import { containerOf, hasFile, write } from "../../fixtures/data";
 import { keeper } from "../../fixtures/workloads";
 import { awaiting, provideBusybox } from "../../images/images";
 import { DOMAIN, fileOf, server } from "../../ingress/app";
-import { needsCommit, ofItsOwnCluster, type Scenario } from "../../runner/scenario";
+import { needsRelease, ofItsOwnCluster, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers, workers } from "./configs";
 
@@ -87,7 +87,7 @@ async function run(world: World): Promise<void> {
 }
 
 async function protectedRemoval(world: World): Promise<void> {
-  needsCommit("b64a5605");
+  needsRelease("0.7.0");
   provideBusybox(world);
   const stack = (more: object = {}) => ({
     compose: JSON.stringify({ services: { db: keeper("pages", more) }, volumes: { pages: null } }),
@@ -98,7 +98,7 @@ async function protectedRemoval(world: World): Promise<void> {
   const listed = (kind: string) => world.onControl(`docker ${kind} ls --format '{{.Name}}'`);
 
   const dir = path.join(world.dir, "released");
-  await world.upgrade(releasedProgram("b64a5605", dir), open).finally(() => rm(dir, { recursive: true }));
+  await world.upgrade(releasedProgram("0.7.0", dir), open).finally(() => rm(dir, { recursive: true }));
   await write(world, "wiki_db");
   const container = await containerOf(world, "wiki_db");
   assert.match(await world.upFails(removed), /an earlier version of this package deployed wiki/);

@@ -17,11 +17,11 @@ const OWN_VPC = { ...SMALL, vpc: { range: "10.77.0.0/20" } };
 const refusal = (world: World, edit: object) =>
   failing("preview", world.driver.preview(world.config({ ...SMALL, ...edit })));
 
-/** Returns the program of 730d06d, which lets these edits through. */
+/** Returns the program of 0.3.0, which lets these edits through. */
 async function earlier(world: World): Promise<string> {
-  const dir = path.join(world.dir, "730d06d");
+  const dir = path.join(world.dir, "0.3.0");
   await rm(dir, { recursive: true, force: true });
-  return releasedProgram("730d06d", dir);
+  return releasedProgram("0.3.0", dir);
 }
 
 /** What a running cluster cannot change. */
@@ -42,7 +42,7 @@ export const FIXED_SETTINGS: readonly Scenario[] = [
     },
   },
   {
-    name: "fixed: another region is refused, and one that 730d06d has begun is taken back",
+    name: "fixed: another region is refused, and one that 0.3.0 has begun is taken back",
     async run(world) {
       const moved = { ...SMALL, region: "nyc3" };
       const program = await earlier(world);
@@ -59,7 +59,7 @@ export const FIXED_SETTINGS: readonly Scenario[] = [
     },
   },
   {
-    name: "fixed: a VPC that 730d06d has added is taken back, with the node that it has cut off",
+    name: "fixed: a VPC that 0.3.0 has added is taken back, with the node that it has cut off",
     async run(world) {
       const program = await earlier(world);
       await world.upgrade(program, SMALL);

@@ -18,7 +18,7 @@ import {
 import { deployAsReleased, LAST_RELEASE } from "../../fixtures/released-scripts";
 import { stacks, withStacks } from "../../fixtures/with-stacks";
 import { keeper } from "../../fixtures/workloads";
-import { needsCommit, type Scenario } from "../../runner/scenario";
+import { needsRelease, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 import { startsOnNoAbandonedCopy } from "./abandoned-copies";
@@ -43,7 +43,7 @@ export const VOLUME_COMMANDS: readonly Scenario[] = [
   withStacks(
     "volumes: status and volumes show what an earlier version has left, and export saves it",
     async world => {
-      needsCommit(LAST_RELEASE);
+      needsRelease(LAST_RELEASE);
       await world.up(CLUSTER);
       await findsViolations(world);
       await findsUnnamedVolumes(world);

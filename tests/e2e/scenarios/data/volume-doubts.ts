@@ -10,11 +10,12 @@ import { uploadScriptsOf } from "../../fixtures/released-scripts";
 import { Storage } from "../../fixtures/storage";
 import { shell } from "../../fixtures/workloads";
 import { say } from "../../runner/make-world";
-import { needsCommit, ofItsOwnCluster } from "../../runner/scenario";
+import { needsRelease, ofItsOwnCluster } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers } from "../cluster/configs";
+import { isBefore, RELEASED } from "../../../upgrade/released-program";
 
-const RELEASES = ["c2302c0a", "b64a5605", "3fa4e2bd", "a15101f3", "52a2b0a6", "3334d852"] as const;
+const RELEASES = RELEASED.filter(version => !isBefore(version, "0.6.0"));
 const LOST = /the bucket backups has lost its backups under of-the-lab/;
 
 const configOf = (storage: Storage, backups: object = {}) => ({
@@ -64,7 +65,7 @@ async function failDump(stack: DirectStack): Promise<void> {
 export const VOLUME_DOUBTS = ofItsOwnCluster(
   "volume backups: a failed dump stays in doubt, an interrupted restore says what is where, and a lost bucket is filled again",
   async world => {
-    RELEASES.forEach(needsCommit);
+    RELEASES.forEach(needsRelease);
     await Storage.with(world, storage =>
       withHeartbeat(world, async (url, pings) => {
         const stack = new DirectStack(world, "bank");
@@ -90,20 +91,20 @@ async function releasedBackups(stack: DirectStack): Promise<void> {
   const { world } = stack;
   await stack.deploy(bank());
   await run(world, "run bank_dump");
-  for (const commit of RELEASES) {
-    const scripts = await uploadScriptsOf(world, commit);
-    await world.onControl(`echo ${commit} >${fileOf("bank_shared")}`);
+  for (const version of RELEASES) {
+    const scripts = await uploadScriptsOf(world, version);
+    await world.onControl(`echo ${version} >${fileOf("bank_shared")}`);
     await world.onControl(
-      `systemd-run --unit ${commit} python3 -ES ~/${scripts}/take-volume-backups.py manager-0`,
+      `systemd-run --unit backup-${version}.service python3 -ES ~/${scripts}/take-volume-backups.py manager-0`,
     );
-    await world.eventually(600, `the backup of ${commit}`, () =>
-      world.onControl(`! systemctl is-active ${commit}`),
+    await world.eventually(600, `the backup of ${version}`, () =>
+      world.onControl(`! systemctl is-active backup-${version}.service`),
     );
     await world.onControl(`rm ${fileOf("bank_shared")}`);
 
     const log = await run(world, "volumes restore bank_shared --yes");
     assert.doesNotMatch(log, /incomplete/);
-    assert.equal(await stack.exec("db", "cat /b/db.sql"), commit);
+    assert.equal(await stack.exec("db", "cat /b/db.sql"), version);
     await run(world, `volumes remove --yes ${advised(log, /volumes remove (\S+)/)}`);
   }
 }

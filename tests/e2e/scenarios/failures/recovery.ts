@@ -14,7 +14,7 @@ import { Storage } from "../../fixtures/storage";
 import { stacks, WITH_STACKS } from "../../fixtures/with-stacks";
 import { keeper } from "../../fixtures/workloads";
 import { awaiting, provide } from "../../images/images";
-import { needsCommit, type Scenario } from "../../runner/scenario";
+import { needsRelease, type Scenario } from "../../runner/scenario";
 import { failing, type OutputNode, type World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 
@@ -157,18 +157,18 @@ const DEAD: Scenario = {
 };
 
 const DEAD_BEFORE_UPGRADE: Scenario = {
-  name: "recovery: the first `up` after d403bee4 keeps a dead manager's droplet that is pending deletion",
+  name: "recovery: the first `up` after 0.5.0 keeps a dead manager's droplet that is pending deletion",
   async run(world) {
-    needsCommit("d403bee4");
+    needsRelease("0.5.0");
     const dir = path.join(world.dir, "released");
-    releasedProgram("d403bee4", dir);
+    releasedProgram("0.5.0", dir);
     const program = programFor(HASTY, dir);
     const [ledger, old] = await begin(world, HASTY, program);
     const next = nextGeneration(HASTY);
     await powerOff(world, [old]);
     await failing("up", world.upgrade(program, HASTY, REPLACE));
     assert.match(await world.upFails(next, REFRESH), OFF);
-    // After this refusal, the next `up` of d403bee4 would delete the droplet.
+    // After this refusal, the next `up` of 0.5.0 would delete the droplet.
     assert.match(await failing("up", world.upgrade(program, next, REFRESH)), /so they were not deleted/);
     await rescue(world, ledger, old, next, () => powerOn(world, [old]));
   },

@@ -14,7 +14,7 @@ import { awaiting } from "../../images/images";
 import { DOMAIN, fileOf, idleWebsocket, server, upload, visit } from "../../ingress/app";
 import { casesOf, casesWithTraffic } from "../../ingress/cases";
 import { say } from "../../runner/make-world";
-import { lastOfItsCluster, needsCommit, type Scenario } from "../../runner/scenario";
+import { lastOfItsCluster, needsRelease, type Scenario } from "../../runner/scenario";
 import { failing, type World } from "../../runner/world";
 import { operatorAddress } from "../../security/hosts";
 import { managers, workers } from "../cluster/configs";
@@ -51,7 +51,7 @@ export const INGRESS_SCENARIOS: readonly Scenario[] = [
   ),
   {
     ...withDomains(
-      "ingress: that of fc6bd78 is upgraded, its proxy and stacks change, and no request fails",
+      "ingress: that of 0.4.0 is upgraded, its proxy and stacks change, and no request fails",
       upgraded,
     ),
     alone: true,
@@ -228,7 +228,7 @@ async function upgraded(world: World): Promise<void> {
 }
 
 async function upgradeAndChange(world: World): Promise<Site> {
-  needsCommit("fc6bd78");
+  needsRelease("0.4.0");
   const env = await world.lab.visitorEnvironment();
   const fileFor = (host: string) => ({
     web: server([`${host}.${DOMAIN}`], {
@@ -245,7 +245,7 @@ async function upgradeAndChange(world: World): Promise<Site> {
   });
   const dir = path.join(world.dir, "released");
   try {
-    await world.upgrade(releasedProgram("fc6bd78", dir), config(), { env });
+    await world.upgrade(releasedProgram("0.4.0", dir), config(), { env });
   } finally {
     await rm(dir, { recursive: true, force: true });
   }
@@ -279,7 +279,7 @@ async function upgradeAndChange(world: World): Promise<Site> {
     /3\/3 +traefik:v3.7.1/,
   );
 
-  // The service of fc6bd78 keeps its short name until another stack has a `web`, even one without a route.
+  // The service of 0.4.0 keeps its short name until another stack has a `web`, even one without a route.
   const again = { ...patched, stacks: { prod: { ...patched.stacks.prod, timeoutSeconds: 700 } } };
   assert.match((await world.up(again, { env })).log, /other stacks reach prod_web as `web` only until/);
   assert.equal(await tasks(), before);

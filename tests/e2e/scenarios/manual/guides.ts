@@ -33,6 +33,7 @@ import {
   sendLogs,
   staging,
 } from "./recipes";
+import { commitOf, type Version } from "../../../upgrade/released-program";
 
 const UPGRADE = ["docs/projects.md", "Upgrade"] as const;
 
@@ -94,19 +95,19 @@ export const GUIDES: readonly Scenario[] = [
         nothingIsLeft(tutorial);
       }),
   },
-  upgradeOf("0.6.0", "c2302c0a"),
-  upgradeOf("0.7.0", "b64a5605"),
-  upgradeOf("0.8.0", "3fa4e2bd"),
-  upgradeOf("0.9.0", "a15101f3"),
-  upgradeOf("0.10.0", "52a2b0a6"),
-  inLongGate(upgradeOf("0.11.0", "3334d852")),
+  upgradeOf("0.6.0"),
+  upgradeOf("0.7.0"),
+  upgradeOf("0.8.0"),
+  upgradeOf("0.9.0"),
+  upgradeOf("0.10.0"),
+  inLongGate(upgradeOf("0.11.0")),
 ];
 
-function upgradeOf(version: string, commit: string): Scenario {
+function upgradeOf(version: Version): Scenario {
   return {
     name: `docs: a project of ${version}'s init is upgraded without a restart, and its backups, job and alerts go on`,
     run: world =>
-      withTutorial(world, { source: `${REPOSITORY}#${commit}`, version, registry: "chosen" }, tutorial =>
+      withTutorial(world, { source: `${REPOSITORY}#${commitOf(version)}`, version, registry: "chosen" }, tutorial =>
         upgrade(tutorial, version),
       ),
   };

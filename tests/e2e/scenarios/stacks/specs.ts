@@ -5,7 +5,7 @@ import { deployDirectly } from "../../clients/direct-stack";
 import { imageKey, versions } from "../../fixtures/prepared-droplet";
 import { deployAsReleased, LAST_RELEASE } from "../../fixtures/released-scripts";
 import { provideBusybox } from "../../images/images";
-import { needsCommit, ofItsOwnCluster, type Scenario } from "../../runner/scenario";
+import { needsRelease, ofItsOwnCluster, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 
@@ -77,7 +77,7 @@ export const SPECS: readonly Scenario[] = ["20.10", "26.1", "newest"].map(series
   ofItsOwnCluster(
     `specs: services are as \`docker stack deploy\` ${series} makes them, and keep its tasks`,
     async world => {
-      needsCommit(LAST_RELEASE);
+      needsRelease(LAST_RELEASE);
       await versions(world);
       const image = await imageKey(world, `lab-docker-${series.replace(".", "-")}`);
       await world.up({ managers: managers(1, { image }), workers: workers(1) });

@@ -2,16 +2,16 @@
 import * as assert from "node:assert/strict";
 import * as path from "node:path";
 
-import { isBefore, RELEASED, releasedProgram } from "../../../upgrade/released-program";
+import { isBefore, RELEASED, releasedProgram, type Version } from "../../../upgrade/released-program";
 import { run, swarm } from "../../clients/commands";
 import { inContainer } from "../../fixtures/data";
 import { sleeper } from "../../fixtures/workloads";
-import { needsCommit, ofItsOwnCluster } from "../../runner/scenario";
+import { needsRelease, ofItsOwnCluster } from "../../runner/scenario";
 import { failing, type World } from "../../runner/world";
 import { managers } from "../cluster/configs";
 
-/** Earlier commits have no `rollback`. */
-const COMMITS = RELEASED.filter(commit => !isBefore(commit, "3fa4e2bd"));
+/** Earlier versions have no `rollback`. */
+const VERSIONS = RELEASED.filter(version => !isBefore(version, "0.8.0"));
 
 function stackOf(VERSION: number, more: object = {}): { compose: string } {
   const web = sleeper({
@@ -30,17 +30,17 @@ const configOf = (held: object, failed: object) => ({
   stacks: { held, failed },
 });
 
-export const UPGRADE_RELEASES = COMMITS.map(commit =>
+export const UPGRADE_RELEASES = VERSIONS.map(version =>
   ofItsOwnCluster(
-    `upgrade: stacks of ${commit} keep their history and their tasks, with a rollback that holds and after a failed release`,
-    world => upgradeStacks(world, commit),
+    `upgrade: stacks of ${version} keep their history and their tasks, with a rollback that holds and after a failed release`,
+    world => upgradeStacks(world, version),
   ),
 );
 
-async function upgradeStacks(world: World, commit: string): Promise<void> {
-  needsCommit(commit);
+async function upgradeStacks(world: World, version: Version): Promise<void> {
+  needsRelease(version);
   const dir = path.join(world.dir, "released");
-  const program = releasedProgram(commit, dir);
+  const program = releasedProgram(version, dir);
   const tasks = () =>
     world.onControl("docker service ps --format '{{.Name}} {{.ID}}' $(docker service ls --quiet) | sort");
   const versionOf = (stack: string) => inContainer(world, `${stack}_web`, "echo $VERSION");

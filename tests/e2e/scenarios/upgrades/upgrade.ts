@@ -5,14 +5,14 @@ import * as path from "node:path";
 
 import { withEditedScripts } from "../../../upgrade/edited-scripts";
 import { clustersOf, type Recipe } from "../../../upgrade/released-clusters";
-import { programFor, RELEASED, releasedProgram, withData } from "../../../upgrade/released-program";
+import { programFor, RELEASED, releasedProgram, withData, type Version } from "../../../upgrade/released-program";
 import { must } from "../../faults/fault";
 import { powerOff } from "../../faults/host";
 import { hasFile, moveAsAdvised, write } from "../../fixtures/data";
 import { underLoad } from "../../fixtures/service";
 import { withStacks } from "../../fixtures/with-stacks";
 import { say } from "../../runner/make-world";
-import { needsCommit, type Scenario } from "../../runner/scenario";
+import { needsRelease, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { secured } from "../../security/cluster";
 import { BASE } from "../cluster/configs";
@@ -77,17 +77,17 @@ async function deployAgain(world: World, { redeploy, env }: Recipe): Promise<voi
   assert.deepEqual(await withoutJob(), before);
 }
 
-/** Makes a cluster with the program of a released commit, takes it over with the current one, and destroys it. */
-async function takeOver(world: World, commit: string, recipe: Recipe): Promise<void> {
+/** Makes a cluster with the program of a released version, takes it over with the current one, and destroys it. */
+async function takeOver(world: World, version: Version, recipe: Recipe): Promise<void> {
   const { configs, env, prepare, check } = recipe;
   const dir = path.join(world.dir, "released");
   try {
-    releasedProgram(commit, dir);
+    releasedProgram(version, dir);
     for (const config of configs) await world.upgrade(programFor(config, dir), config, { env });
     await prepare?.(dir);
     const load = await underLoad(world);
     const found = await identity(world);
-    say(`     ${commit}, before: ${JSON.stringify(found)}`);
+    say(`     ${version}, before: ${JSON.stringify(found)}`);
     const config = configs.at(-1);
     await world.use(programFor(config));
     await world.up(config, { env });
@@ -105,23 +105,23 @@ async function takeOver(world: World, commit: string, recipe: Recipe): Promise<v
 
 /**
  * Returns whether tests/upgrade/preview.slow.test.ts is enough for a cluster. The secured one has all resources of the default one, and
- * the first manager's differs from it in the same way in each release. ingress.ts upgrades the ingress of fc6bd78.
+ * the first manager's differs from it in the same way in each release. ingress.ts upgrades the ingress of 0.4.0.
  */
-const isOnlyPreviewed = (commit: string, name: string): boolean =>
+const isOnlyPreviewed = (version: Version, name: string): boolean =>
   name === "default" ||
-  (name === "ingress" && commit === "fc6bd78") ||
-  (name === "first manager's" && commit !== "6a7ebbe");
+  (name === "ingress" && version === "0.4.0") ||
+  (name === "first manager's" && version !== "0.1.0");
 
-const TAKEOVERS = RELEASED.flatMap(commit =>
-  Object.entries(clustersOf(commit))
-    .filter(([name]) => !isOnlyPreviewed(commit, name))
+const TAKEOVERS = RELEASED.flatMap(version =>
+  Object.entries(clustersOf(version))
+    .filter(([name]) => !isOnlyPreviewed(version, name))
     .map(([name, cluster]): Scenario => ({
-      name: `upgrade: the ${name} cluster of ${commit} is taken over as it is, while its service answers`,
-      gate: commit === RELEASED.at(-1) && name === "data" ? "long" : undefined,
+      name: `upgrade: the ${name} cluster of ${version} is taken over as it is, while its service answers`,
+      gate: version === RELEASED.at(-1) && name === "data" ? "long" : undefined,
       async run(world) {
-        needsCommit(commit);
+        needsRelease(version);
         const before = await world.lab.leftovers();
-        await cluster(world, recipe => takeOver(world, commit, recipe));
+        await cluster(world, recipe => takeOver(world, version, recipe));
         assert.deepEqual(await world.lab.leftovers(), before);
       },
     })),
@@ -133,12 +133,12 @@ const WITH_DATA = withData();
 export const UPGRADE: readonly Scenario[] = [
   ...TAKEOVERS,
   withStacks(
-    "upgrade: the first `up` after 730d06d loses no data, and replaces a node whose data is on a block volume",
+    "upgrade: the first `up` after 0.3.0 loses no data, and replaces a node whose data is on a block volume",
     async world => {
-      needsCommit("730d06d");
+      needsRelease("0.3.0");
       const dir = path.join(world.dir, "released");
       try {
-        releasedProgram("730d06d", dir);
+        releasedProgram("0.3.0", dir);
         await world.upgrade(programFor(WITH_DATA, dir), WITH_DATA);
       } finally {
         await rm(dir, { recursive: true, force: true });
@@ -157,14 +157,14 @@ export const UPGRADE: readonly Scenario[] = [
       for (const service of ["shop_plain", "shop_block"]) await hasFile(world, service);
     },
   ),
-  withStacks("upgrade: the first `up` after 05cfbd2 replaces no node with data", async world => {
-    needsCommit("05cfbd2");
+  withStacks("upgrade: the first `up` after 0.2.0 replaces no node with data", async world => {
+    needsRelease("0.2.0");
     const [dir, config] = [
       path.join(world.dir, "released"),
       { managers: { count: 1 }, workers: { worker: { count: 1 } } },
     ];
     try {
-      await world.upgrade(releasedProgram("05cfbd2", dir), config);
+      await world.upgrade(releasedProgram("0.2.0", dir), config);
     } finally {
       await rm(dir, { recursive: true, force: true });
     }
@@ -181,14 +181,14 @@ export const UPGRADE: readonly Scenario[] = [
     await hasFile(world, "own");
   }),
   {
-    name: "upgrade: a worker that is off holds nothing up, neither in a cluster of 05cfbd2 nor later",
+    name: "upgrade: a worker that is off holds nothing up, neither in a cluster of 0.2.0 nor later",
     async run(world) {
-      const commit = "05cfbd2";
-      needsCommit(commit);
+      const version = "0.2.0";
+      needsRelease(version);
       const [released, edited] = [path.join(world.dir, "released"), path.join(world.dir, "edited")];
       const config = BASE;
       try {
-        await world.upgrade(releasedProgram(commit, released), config);
+        await world.upgrade(releasedProgram(version, released), config);
         const heal = await powerOff(world, world.node("worker-1"));
         assert.match(
           (await world.up(config)).log,
