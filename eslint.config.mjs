@@ -5,7 +5,7 @@ import tseslint from "typescript-eslint";
 
 /**
  * The folders of `components/`, and the file `swarm-cluster.ts`. Each folder may import the entries before it, and nothing
- * else of the repository.
+ * else of the repository. The exception is the part of `surroundings/` that only asks Pulumi's SDK.
  */
 const LAYERS = [
   "common",
@@ -27,14 +27,22 @@ const LAYERS = [
 ];
 const layered = (folder, i) =>
   ["*.ts", "*/*.ts", "*/*/*.ts"].map((files, depth) => {
-    const allowed = LAYERS.slice(0, i);
+    const allowed = [...LAYERS.slice(0, i), "surroundings/engine", "surroundings/mocked"];
     const regex = String.raw`^(\.\./){${depth + 1}}(?!(${allowed.join("|")})(/|$))`;
-    const message = `Outside its own folder, ${folder}/ may import: ${allowed.join(", ") || "nothing"}.`;
+    const message = `Outside its own folder, ${folder}/ may import: ${allowed.join(", ")}.`;
     return {
       files: [`components/${folder}/${files}`],
       rules: { "no-restricted-imports": ["error", { patterns: [{ regex, message }] }] },
     };
   });
+
+const DIALECT = [
+  { selector: "PrivateIdentifier", message: "Write `private name` instead of `#name`." },
+  {
+    selector: 'ImportDeclaration[source.value="node:path"] > :not(ImportNamespaceSpecifier, Literal)',
+    message: 'Write `import * as path from "node:path"`.',
+  },
+];
 
 export default tseslint.config(
   {
@@ -72,14 +80,7 @@ export default tseslint.config(
       "@typescript-eslint/explicit-member-accessibility": "error",
       "@typescript-eslint/no-import-type-side-effects": "error",
       "no-duplicate-imports": "error",
-      "no-restricted-syntax": [
-        "error",
-        { selector: "PrivateIdentifier", message: "Write `private name` instead of `#name`." },
-        {
-          selector: 'ImportDeclaration[source.value="node:path"] > :not(ImportNamespaceSpecifier, Literal)',
-          message: 'Write `import * as path from "node:path"`.',
-        },
-      ],
+      "no-restricted-syntax": ["error", ...DIALECT],
       "simple-import-sort/imports": [
         "error",
         { groups: [["^\\u0000"], ["^node:"], ["^@?\\w"], ["^\\.\\.", "^\\."]] },
@@ -110,6 +111,20 @@ export default tseslint.config(
       "no-restricted-properties": [
         "error",
         { object: "pulumi", property: "log", message: "Use common/log.ts, which adds `--stack` to advice." },
+      ],
+    },
+  },
+  {
+    files: ["components/**/*.ts"],
+    ignores: ["components/{surroundings,testing}/*.ts"],
+    rules: {
+      "no-restricted-syntax": [
+        "error",
+        ...DIALECT,
+        {
+          selector: "Identifier[name=/^(hasEngine|getEngine|mockMonitor)$/]",
+          message: "Only surroundings/ knows whether the program runs in a test. Ask it what the run can do.",
+        },
       ],
     },
   },

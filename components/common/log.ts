@@ -1,13 +1,12 @@
 /** The program's messages. If the project has several Pulumi stacks, the commands in them name this one. */
-import * as path from "node:path";
-
 import * as pulumi from "@pulumi/pulumi";
 
+import { projectFolder } from "../surroundings/engine";
 import { addStackFlag, DESCRIBE_VARIABLE, withNewToken } from "./advice";
 import { unmaskable } from "./masking";
 import { formatMessage, type Kind, type Message, MESSAGES_VARIABLE, WITH_SEPARATORS } from "./messages";
 import { hasOtherStacks } from "./pulumi-stacks";
-import { hasEngine, oncePerRun } from "./run";
+import { oncePerRun } from "./run";
 
 /** The organization of every stack whose state is not in Pulumi Cloud. */
 const NO_ORGANIZATION = "organization";
@@ -19,10 +18,8 @@ const NEWER_KINDS: readonly Kind[] = ["phrases", "unchecked-url", "checked-stack
 
 /** Returns the value for `--stack` in advice, or `undefined` if the project has no other stack. */
 export function stackForAdvice(): string | undefined {
-  if (!hasEngine()) return undefined;
-  // With `main` in Pulumi.yaml, the program runs in another folder than the project's.
-  const folder = path.resolve(pulumi.runtime.getRootDirectory());
-  if (!hasOtherStacks(pulumi.getStack(), folder)) return undefined;
+  const folder = projectFolder();
+  if (folder === undefined || !hasOtherStacks(pulumi.getStack(), folder)) return undefined;
 
   const organization = organizationName();
   return organization === NO_ORGANIZATION ? pulumi.getStack() : `${organization}/${pulumi.getStack()}`;

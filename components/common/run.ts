@@ -14,34 +14,6 @@ export function serveAsPlugin(): void {
 /** Returns whether this process is the component provider plugin that serves other languages. */
 export const isPlugin = (): boolean => plugin;
 
-/** Returns whether a real Pulumi engine runs this program. Unit tests use mocks instead, and must not reach the network. */
-export const hasEngine = (): boolean => pulumi.runtime.getEngine() !== undefined;
-
-/** The resource monitor that `pulumi.runtime.setMocks` installs. */
-interface MockMonitor {
-  mocks: pulumi.runtime.Mocks & {
-    /** Set by this repository's own tests and by the rehearsal, whose mocks must pass every check of a real deployment. */
-    readonly simulatesAccount?: boolean;
-  };
-}
-
-export function mockMonitor(): MockMonitor | undefined {
-  const monitor: object | undefined = pulumi.runtime.getMonitor();
-  return monitor && "mocks" in monitor ? (monitor as MockMonitor) : undefined;
-}
-
-/**
- * Returns whether the Pulumi CLI has started this process for this run, so that a second CLI finds the same backend. That
- * is not the case for an inline program of the Automation API, which has the folder and the environment of its host.
- */
-export function isStartedByCli(): boolean {
-  if (!hasEngine() || mockMonitor()) return false;
-  const { PULUMI_NODEJS_MONITOR: address } = process.env;
-  // The host of an inline program may be a Pulumi program itself, which has another resource monitor.
-  const monitor = pulumi.runtime.getMonitor() as { getChannel(): { getTarget(): string } } | undefined;
-  return plugin || (address !== undefined && monitor?.getChannel().getTarget().endsWith(address) === true);
-}
-
 /**
  * Returns a getter that calls `make` once per Pulumi run and caches the result. In tests, one process executes several
  * runs.

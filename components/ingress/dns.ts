@@ -4,7 +4,6 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { raise, reasonOf } from "../common/errors";
 import { log } from "../common/log";
-import { hasEngine } from "../common/run";
 import { zonesOfRecords } from "../last-state/ingress";
 import { lookUp } from "../network/name-lookup";
 import { surroundings } from "../surroundings/surroundings";
@@ -67,7 +66,7 @@ export async function zoneOf(owner: Owner, { domain, path, names }: WantedRecord
 
 /** Warns if the registrar has not delegated a zone to DigitalOcean. */
 export async function checkNameServers(zone: string, parent: pulumi.Resource): Promise<void> {
-  if (!hasEngine()) return;
+  if (!surroundings().makesOptionalRequests) return;
 
   let problem: string;
   try {

@@ -4,9 +4,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 
 import { log } from "../common/log";
-import { hasEngine, known } from "../common/run";
+import { known } from "../common/run";
 import { lastBalancerAddress, publishedAddresses } from "../last-state/ingress";
 import { respondsOk } from "../network/url-check";
+import { surroundings } from "../surroundings/surroundings";
 import { TTL_SECONDS } from "./dns";
 import { CHECK_PATH, RETRY_SECONDS } from "./proxy";
 
@@ -71,7 +72,7 @@ export async function untilProxySwitches(
   if (pulumi.runtime.isDryRun()) return [];
 
   const [address] = await Promise.all([known(balancerAddress), ready]);
-  if (!address || !hasEngine()) return [await ended];
+  if (!address || !surroundings().makesOptionalRequests) return [await ended];
 
   void log.info("the DNS records wait for the proxy to switch", parent, undefined, true);
   const done = new AbortController();

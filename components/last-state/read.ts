@@ -10,7 +10,8 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { reasonOf, UserError } from "../common/errors";
 import { log } from "../common/log";
-import { isStartedByCli, oncePerRun } from "../common/run";
+import { oncePerRun } from "../common/run";
+import { isStartedByCli } from "../surroundings/engine";
 import { revealSecrets } from "./secrets";
 import {
   byUrn,

@@ -9,7 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import * as pulumi from "@pulumi/pulumi";
 
-import { supportsErrorHooks } from "../common/error-hooks";
+import { supportsErrorHooks } from "../surroundings/engine";
 
 const MAX_ATTEMPTS = 10;
 const PAUSE_MS = 10_000;

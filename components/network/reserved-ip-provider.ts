@@ -7,7 +7,8 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
-import { hasEngine, oncePerRun } from "../common/run";
+import { oncePerRun } from "../common/run";
+import { runsProviders } from "../surroundings/engine";
 
 /** The first request is sent at once. A droplet takes longer than this pause, so a new cluster loses no time. */
 const PAUSE_SECONDS = 10;
@@ -21,7 +22,7 @@ const PAUSE_SECONDS = 10;
  */
 export function reservedIpProvider(sibling: pulumi.CustomResource): pulumi.ProviderResource | undefined {
   const hasUsersProvider = sibling.getProvider("digitalocean:index/reservedIp:ReservedIp") !== undefined;
-  return hasUsersProvider || !hasEngine() ? undefined : slowProvider();
+  return hasUsersProvider || !runsProviders() ? undefined : slowProvider();
 }
 
 /**

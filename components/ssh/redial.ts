@@ -5,7 +5,7 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import { supportsErrorHooks } from "../common/error-hooks";
+import { supportsErrorHooks } from "../surroundings/engine";
 
 const ROUND_SECONDS = 60;
 /** The Pulumi CLI versions that pass every provider error to an error hook. */

@@ -6,8 +6,9 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { MESSAGES_VARIABLE } from "../common/messages";
-import { hasEngine, known } from "../common/run";
+import { known } from "../common/run";
 import type { Login } from "../ssh/remote-program";
+import { surroundings } from "../surroundings/surroundings";
 import type { EarlyStore } from "./build/store";
 import type { Upload } from "./build/upload";
 import type { StackContext } from "./context";
@@ -21,7 +22,7 @@ export interface EarlyLogins {
 /** Starts the logins with the last deployment's connection, which is known before Pulumi has checked the cluster. */
 export async function logInEarly({ name, history }: StackContext, upload?: Upload): Promise<EarlyLogins> {
   const { login } = await history;
-  if (!login || !hasEngine() || pulumi.runtime.isDryRun()) return {};
+  if (!login || !surroundings().makesOptionalRequests || pulumi.runtime.isDryRun()) return {};
 
   // `pulumi up --plan` must do what its preview has shown, so only the CLI's `deploy` may skip the scripts' upload.
   const isRunByDeploy = MESSAGES_VARIABLE in process.env;

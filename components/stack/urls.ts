@@ -5,7 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "../common/errors";
 import { log, logMessage, usesSeparators } from "../common/log";
-import { hasEngine, known, oncePerRun } from "../common/run";
+import { known, oncePerRun } from "../common/run";
 import { hasUrl, urlAt } from "../network/ports";
 import {
   checkPort,
@@ -15,6 +15,7 @@ import {
   unreported,
   type UrlStatus,
 } from "../network/url-check";
+import { surroundings } from "../surroundings/surroundings";
 import type { Compose } from "./compose/compose";
 import { treeOf } from "./compose/tree";
 import type { StackContext } from "./context";
@@ -83,7 +84,7 @@ export function announceUrls(
 export async function checkUrls(context: StackContext, deployed: Deployed): Promise<void> {
   const { errorPrefix, cluster, parent } = context;
   const printed = routesOf(deployed);
-  if (pulumi.runtime.isDryRun() || !hasEngine()) return;
+  if (pulumi.runtime.isDryRun() || !surroundings().makesOptionalRequests) return;
 
   const ingress = cluster && ingressOf(cluster.resource);
   // The deployment script prints the ingress's address. Trust that address only if the script ran in this `pulumi up`,

@@ -6,6 +6,7 @@ import { Account } from "../account/account";
 import type { ValidationError } from "../common/errors";
 import { accountKeyErrors, keyErrors, type KnownKeys } from "../ssh/keys";
 import { machineErrors } from "../ssh/machine";
+import { hasEngine } from "./mocked";
 
 /** What a program relies on besides its resources: the DigitalOcean account, and the machine that runs the program. */
 export interface Surroundings {
@@ -27,6 +28,11 @@ export interface Surroundings {
   hasSsh(): boolean;
   /** Whether the hosts exist, so that the program can log in to them. */
   readonly reachesHosts: boolean;
+  /**
+   * Whether the program makes the requests that no resource needs: early logins, an early check of Docker, a preview's
+   * queries of the manager, and checks of URLs and name servers.
+   */
+  readonly makesOptionalRequests: boolean;
   /** Whether this machine builds the images of a stack. If not, the images only get their names. */
   readonly buildsImages: boolean;
 }
@@ -44,5 +50,9 @@ export const REAL: Surroundings = {
   machineErrors,
   hasSsh: () => !spawnSync("ssh", ["-V"], { env: process.env, timeout: 30_000 }).error,
   reachesHosts: true,
+  // This repository's own mocks get these surroundings too, and have no engine.
+  get makesOptionalRequests() {
+    return hasEngine();
+  },
   buildsImages: true,
 };

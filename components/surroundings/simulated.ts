@@ -54,5 +54,6 @@ export const SIMULATED: Surroundings = {
   machineErrors: () => [],
   hasSsh: () => true,
   reachesHosts: false,
+  makesOptionalRequests: false,
   buildsImages: false,
 };

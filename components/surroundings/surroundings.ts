@@ -1,6 +1,7 @@
-/** The only place in which the components know about their users' unit tests. */
-import { mockMonitor, oncePerRun } from "../common/run";
+/** This folder is the only place in which the components know whether they run in a test. */
+import { oncePerRun } from "../common/run";
 import { completeMocks } from "../testing/mocks";
+import { mockMonitor } from "./mocked";
 import { REAL, type Surroundings } from "./real";
 import { SIMULATED } from "./simulated";
 

@@ -5,7 +5,7 @@ import { runInThisContext } from "node:vm";
 import * as pulumi from "@pulumi/pulumi";
 
 import { organizationName } from "../common/log";
-import { mockMonitor } from "../common/run";
+import { mockMonitor } from "../surroundings/mocked";
 
 /** The number of turns of the event loop without a call of the mocks, after which a program counts as finished. */
 const QUIET_TURNS = 3;

@@ -3,9 +3,9 @@ import { readdirSync } from "node:fs";
 import { type Rule, rulesBeyond } from "../../commands/verbs/status/drift/firewall-rules";
 import { buildReport } from "../../commands/verbs/status/report";
 import { KEPT_STATES } from "../upgrade/kept-state";
+import { commitOf } from "../upgrade/released-program";
 import { AccountOfState, type Values } from "./account-of-state";
 import { CLUSTER, found, NOW } from "./fixtures";
-import { commitOf } from "../upgrade/released-program";
 
 const FIREWALL = /^firewalls\/d4b6/;
 const INGRESS_FIREWALL = /^firewalls\/b242/;

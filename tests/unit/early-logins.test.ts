@@ -4,9 +4,9 @@ import { createHash } from "node:crypto";
 import { SwarmCluster, type SwarmClusterArgs, SwarmStack } from "../../components";
 import { STORE_PREFIX } from "../../components/common/image-store";
 import { MESSAGES_VARIABLE, WITH_SEPARATORS } from "../../components/common/messages";
-import * as runs from "../../components/common/run";
 import * as ssh from "../../components/ssh/remote-program";
 import { Store } from "../../components/stack/build/store";
+import * as mocked from "../../components/surroundings/mocked";
 import { compressedArchive } from "../../components/swarm/commands/script-archive";
 import { CLUSTER, ONE_NODE } from "./cluster";
 import { quiet, type Recording, startRecording } from "./mocks";
@@ -36,7 +36,7 @@ async function deploy(
   cluster: typeof ACCESS | Partial<SwarmClusterArgs> = ACCESS,
 ) {
   const world = await startRecording({ answers: last && after(last) });
-  jest.spyOn(runs, "hasEngine").mockReturnValue(last !== undefined);
+  jest.spyOn(mocked, "hasEngine").mockReturnValue(last !== undefined);
   new SwarmStack("shop", {
     cluster: "host" in cluster ? cluster : new SwarmCluster("demo", { ...CLUSTER, ...cluster }).access,
     compose: `services:\n  web: { image: "web:${tag}" }\n`,

@@ -1,8 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import * as run from "../../components/common/run";
+import { deferred } from "../../components/common/run";
 import { untilProxySwitches } from "../../components/ingress/switch";
 import * as urls from "../../components/network/url-check";
+import * as mocked from "../../components/surroundings/mocked";
 import { quiet, startRecording } from "./mocks";
 
 let proxy: pulumi.Resource;
@@ -18,7 +19,7 @@ beforeEach(async () => {
   await startRecording();
   proxy = new pulumi.ComponentResource("test:index:Proxy", "proxy");
   await quiet();
-  jest.spyOn(run, "hasEngine").mockReturnValue(true);
+  jest.spyOn(mocked, "hasEngine").mockReturnValue(true);
   jest.spyOn(pulumi.log, "info").mockResolvedValue();
 });
 afterEach(() => jest.restoreAllMocks());
@@ -27,7 +28,7 @@ test.each([true, false])(
   "the DNS records change when the health check turns %s, before the deployment ends",
   async turnsOn => {
     const check = jest.spyOn(urls, "respondsOk").mockResolvedValueOnce(!turnsOn).mockResolvedValue(turnsOn);
-    expect(await wait(turnsOn, run.deferred<pulumi.Resource>()[0])).toEqual([]);
+    expect(await wait(turnsOn, deferred<pulumi.Resource>()[0])).toEqual([]);
     expect(check).toHaveBeenCalledTimes(2);
   },
 );

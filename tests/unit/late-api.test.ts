@@ -3,11 +3,11 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import { SwarmCluster } from "../../components";
-import * as run from "../../components/common/run";
 import type { LastCluster } from "../../components/last-state/cluster";
 import { isWorthRetrying } from "../../components/network/assignment-retries";
 import { hostOf } from "../../components/nodes/addresses";
 import type { WantedNode } from "../../components/nodes/node";
+import * as mocked from "../../components/surroundings/mocked";
 import { CLUSTER, makeCluster, ONE_NODE } from "./cluster";
 import { quiet, startRecording, valueOf } from "./mocks";
 import { after } from "./next-up";
@@ -93,7 +93,7 @@ describe("the provider of reserved IPs", () => {
   ) {
     const { resources } = await startRecording();
     pulumi.runtime.setAllConfig(config);
-    jest.spyOn(run, "hasEngine").mockReturnValue(true);
+    jest.spyOn(mocked, "hasEngine").mockReturnValue(true);
     jest.replaceProperty(process, "env", {
       ...process.env,
       DIGITALOCEAN_TOKEN: "env",

@@ -5,11 +5,12 @@ import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 
 import { SwarmCluster, SwarmIngress, SwarmStack, type SwarmStackArgs } from "../../components";
-import * as runs from "../../components/common/run";
 import { sharedEnvFileWarnings } from "../../components/program/shared-env-files";
+import { deferred } from "../../components/common/run";
 import * as ssh from "../../components/ssh/remote-program";
 import * as buildx from "../../components/stack/build/buildx";
 import * as contexts from "../../components/stack/context";
+import * as mocked from "../../components/surroundings/mocked";
 import { commitAll, gitIn } from "../checkout";
 import { save } from "../compose/folder";
 import { CLUSTER } from "./cluster";
@@ -64,7 +65,7 @@ async function run(
 ) {
   said = [];
   const world = await startRecording({ preview: isPreview, answers: last && after(last) });
-  jest.spyOn(runs, "hasEngine").mockReturnValue(isPreview);
+  jest.spyOn(mocked, "hasEngine").mockReturnValue(isPreview);
   for (const name of names) new SwarmStack(name, { cluster, compose: "compose.yaml", ...args });
   await quiet();
   return { ...world, summary: said.find(text => text.includes("this release")) };
@@ -251,7 +252,7 @@ test("only a new stack with mounts asks the planner, which may warn of an abando
 test("the planner does not wait for the cluster", async () => {
   const declare = async (last?: Recording) => {
     const world = await startRecording({ preview: last !== undefined, answers: last && after(last) });
-    jest.spyOn(runs, "hasEngine").mockReturnValue(last !== undefined);
+    jest.spyOn(mocked, "hasEngine").mockReturnValue(last !== undefined);
     new SwarmStack("shop", { cluster: new SwarmCluster("demo", CLUSTER).access, compose: "compose.yaml" });
     await quiet();
     return world;
@@ -259,7 +260,7 @@ test("the planner does not wait for the cluster", async () => {
   const first = await declare();
 
   // This cluster's connection resolves only once the planner has its request.
-  const [request, end] = runs.deferred<string>();
+  const [request, end] = deferred<string>();
   const { connectionTo } = contexts;
   jest
     .spyOn(contexts, "connectionTo")

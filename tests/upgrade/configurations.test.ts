@@ -6,7 +6,7 @@ import { readConfig } from "../../components/program/config";
 import { type Example, examplesIn, keysOf } from "../docs/yaml-examples";
 import { needing } from "../needs";
 import { configure, GOOD } from "../unit/stack-config";
-import { hasReleased, RELEASED, commitOf, type Version } from "./released-program";
+import { commitOf, hasReleased, RELEASED, type Version } from "./released-program";
 
 const git = (...args: string[]) =>
   spawnSync("git", args, { cwd: path.join(__dirname, "../.."), encoding: "utf8" }).stdout;

@@ -17,7 +17,7 @@ import { say, withWorlds } from "../e2e/runner/make-world";
 import type { World } from "../e2e/runner/world";
 import { KEPT_STATES, toKeep } from "./kept-state";
 import { type Cluster, clustersOf } from "./released-clusters";
-import { isBefore, programFor, releasedProgram, type Version, commitOf, RELEASED } from "./released-program";
+import { commitOf, isBefore, programFor, RELEASED, releasedProgram, type Version } from "./released-program";
 import { hasSamples } from "./samples";
 import { keepAbandoned } from "./sampling/keep-abandoned";
 import { keepSamples } from "./sampling/keep-samples";
@@ -37,7 +37,9 @@ async function main(): Promise<void> {
   const [argument, ...names] = command.args;
   const version =
     RELEASED.find(released => released === argument) ??
-    assert.fail(`"${argument}" is no released version. First add the version to tests/upgrade/released-program.ts`);
+    assert.fail(
+      `"${argument}" is no released version. First add the version to tests/upgrade/released-program.ts`,
+    );
   // The state must be readable without this user's passphrase.
   delete process.env.PULUMI_CONFIG_PASSPHRASE;
   await mkdir(KEPT_STATES, { recursive: true });
@@ -58,7 +60,9 @@ async function keep(world: World, version: Version, names: readonly string[]): P
 
   for (const name of names.length > 0 ? names : all) {
     const cluster = clusters[name];
-    await (cluster ? keepState(world, version, dir, name, cluster) : samplers[name]?.(world, commitOf(version), dir));
+    await (cluster
+      ? keepState(world, version, dir, name, cluster)
+      : samplers[name]?.(world, commitOf(version), dir));
   }
 }
 

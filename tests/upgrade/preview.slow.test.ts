@@ -227,7 +227,9 @@ describe.each(keptStates())("the cluster of %s", (title, kept) => {
 });
 
 /** The states of 0.9.0 and of later releases. Their upgrade may have only the steps that any change of a script causes. */
-const RECENT_STATES = keptStates().filter(([title]) => !isBefore(title.replace(/-.*/, "") as Version, "0.9.0"));
+const RECENT_STATES = keptStates().filter(
+  ([title]) => !isBefore(title.replace(/-.*/, "") as Version, "0.9.0"),
+);
 
 describe.each(RECENT_STATES)("the cluster of %s", (_title, kept) => {
   test("gets new scripts, and nothing else changes", async () => {

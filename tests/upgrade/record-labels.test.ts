@@ -11,12 +11,12 @@ import type { SwarmView } from "../../commands/inspect/swarm";
 import type { Cluster } from "../../commands/pulumi/cluster";
 import { checkUrls } from "../../commands/verbs/status/urls";
 import * as git from "../../components/common/git";
-import * as runs from "../../components/common/run";
 import * as lastStacks from "../../components/last-state/stacks";
 import * as urlCheck from "../../components/network/url-check";
 import * as ssh from "../../components/ssh/remote-program";
 import { checkoutWarnings } from "../../components/stack/preview/checkout";
 import { type LiveRelease, liveRelease } from "../../components/stack/preview/live";
+import * as mocked from "../../components/surroundings/mocked";
 import { startRecording } from "../unit/mocks";
 import { recordsOf, SAMPLED_COMMITS } from "./samples";
 
@@ -103,7 +103,7 @@ describe.each(SAMPLED_COMMITS)("the labels of %s", commit => {
   test("give the preview the live release", async () => {
     const login = { host: "192.0.2.1", privateKey: "KEY" } as ssh.Login;
     await startRecording();
-    jest.spyOn(runs, "hasEngine").mockReturnValue(true);
+    jest.spyOn(mocked, "hasEngine").mockReturnValue(true);
     jest.spyOn(lastStacks, "lastLogins").mockResolvedValue([login]);
     // Like `docker config ls`, this manager prints the labels that the command's format names, in no useful order.
     jest.spyOn(ssh, "RemoteProgram").mockImplementation((_login, script) => {

@@ -16,7 +16,7 @@ import { awaiting } from "../e2e/images/images";
 import type { World } from "../e2e/runner/world";
 import { BASE, managers, workers } from "../e2e/scenarios/cluster/configs";
 import { operatorAddress } from "../e2e/security/hosts";
-import { BUILD_CONTEXT, isBefore, withData, type Version } from "./released-program";
+import { BUILD_CONTEXT, isBefore, type Version, withData } from "./released-program";
 
 type Config = Readonly<Record<string, unknown>>;
 

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 
 import { dependencies, devDependencies } from "../../package.json";
 import { needing } from "../needs";
-import { RELEASED, commitOf } from "./released-program";
+import { commitOf, RELEASED } from "./released-program";
 
 const test = needing("history");
 

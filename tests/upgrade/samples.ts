@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 
-import { isBefore, RELEASED, commitOf, type Version } from "./released-program";
+import { commitOf, isBefore, RELEASED, type Version } from "./released-program";
 
 /** It has a folder for each commit. */
 export const SAMPLES = path.join(__dirname, "samples");

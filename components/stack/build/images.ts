@@ -9,7 +9,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { raise, type ValidationError } from "../../common/errors";
 import { CLUSTER_REPOSITORY, storeRepository } from "../../common/image-store";
 import { describesChanges, log, logActivity, logMessage } from "../../common/log";
-import { hasEngine, stackChecks } from "../../common/run";
+import { stackChecks } from "../../common/run";
 import type { ProgramCluster } from "../../ssh/access";
 import { surroundings } from "../../surroundings/surroundings";
 import type { Compose } from "../compose/compose";
@@ -80,7 +80,7 @@ export async function provideImages(
   const usesStore = repository === CLUSTER_REPOSITORY;
 
   // Check that this machine can build the images that the last deployment did not have.
-  if (hasEngine() && settings.isNew && changed.length > 0) {
+  if (surroundings().makesOptionalRequests && settings.isNew && changed.length > 0) {
     const check = requireDocker(changed, settings);
     stackChecks().push(check);
     await check;

@@ -4,9 +4,10 @@ import { reasonOf } from "../../common/errors";
 import type { Origin } from "../../common/git";
 import { log } from "../../common/log";
 import type { Rollback } from "../../common/rollback";
-import { deferred, hasEngine, oncePerRun } from "../../common/run";
+import { deferred, oncePerRun } from "../../common/run";
 import { lastLogins } from "../../last-state/stacks";
 import { type Login, NO_CONNECTION, RemoteError, RemoteProgram } from "../../ssh/remote-program";
+import { surroundings } from "../../surroundings/surroundings";
 import { PLACE } from "../../swarm/commands/script-copy";
 
 const QUERY_SECONDS = 3;
@@ -34,7 +35,7 @@ export async function liveRelease(
   login: Login | undefined,
   otherWork: Promise<unknown>,
 ): Promise<LiveRelease | undefined> {
-  if (!login || !hasEngine()) return undefined;
+  if (!login || !surroundings().makesOptionalRequests) return undefined;
   const [, startWaiting] = waiting();
   void otherWork.then(startWaiting, startWaiting);
 

@@ -5,8 +5,9 @@ import { printable } from "../../common/advice";
 import { describesChanges, log, logMessage } from "../../common/log";
 import { promptsDuringUpdate } from "../../common/question";
 import { describeHold, hasHold } from "../../common/rollback";
-import { hasEngine, known } from "../../common/run";
+import { known } from "../../common/run";
 import type { Snapshot } from "../../last-state/stacks";
+import { surroundings } from "../../surroundings/surroundings";
 import { folderOf } from "../compose/load/files";
 import type { StackContext } from "../context";
 import type { Plan } from "../plan";
@@ -48,7 +49,8 @@ export async function previewRelease(
  */
 async function warnAboutExistingData(context: StackContext, request: Request): Promise<void> {
   const { name, parent } = context;
-  if (!pulumi.runtime.isDryRun() || !hasEngine() || (await context.history).login) return;
+  if (!pulumi.runtime.isDryRun() || !surroundings().makesOptionalRequests || (await context.history).login)
+    return;
   if ((await known(request.mounts))?.new_mounts.length === 0) return;
   // The connection is unknown if the cluster does not exist yet.
   const login = await known(context.connection);
@@ -84,7 +86,7 @@ async function startPlannerIfNeeded(
   request: pulumi.Output<string>,
 ): Promise<Planner | undefined> {
   // Without a question, the deployment itself prints the planner's warnings.
-  if (!isBeforeConfirmation() || !hasEngine()) return undefined;
+  if (!isBeforeConfirmation() || !surroundings().makesOptionalRequests) return undefined;
 
   const { login } = await context.history;
   if (!login || (await isUnchanged(context, attempt))) return undefined;

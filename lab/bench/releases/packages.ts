@@ -27,7 +27,9 @@ export async function compile(version: string, scratch: string): Promise<string>
     return ROOT;
   }
 
-  const { stdout: commit } = await execa("git", ["rev-parse", "--verify", revisionOf(version)], { cwd: ROOT });
+  const { stdout: commit } = await execa("git", ["rev-parse", "--verify", revisionOf(version)], {
+    cwd: ROOT,
+  });
   const folder = path.join(scratch, "packages", commit);
   if (existsSync(folder)) return folder;
 

@@ -3,6 +3,7 @@ import * as assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 
 import type { BackupList } from "../../../../commands/verbs/volumes/backups";
+import { isBefore, RELEASED } from "../../../upgrade/released-program";
 import { run, swarm } from "../../clients/commands";
 import { advised, DirectStack } from "../../clients/direct-stack";
 import { type Ping, withHeartbeat } from "../../fixtures/heartbeat";
@@ -13,7 +14,6 @@ import { say } from "../../runner/make-world";
 import { needsRelease, ofItsOwnCluster } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers } from "../cluster/configs";
-import { isBefore, RELEASED } from "../../../upgrade/released-program";
 
 const RELEASES = RELEASED.filter(version => !isBefore(version, "0.6.0"));
 const LOST = /the bucket backups has lost its backups under of-the-lab/;

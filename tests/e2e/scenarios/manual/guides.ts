@@ -7,6 +7,7 @@ import { MANIFEST } from "../../../../commands/common/package";
 import type { BackupList } from "../../../../commands/verbs/volumes/backups";
 import { STATE_FORMAT } from "../../../../components/last-state/format";
 import { pack } from "../../../package/consumer";
+import { commitOf, type Version } from "../../../upgrade/released-program";
 import { pageOf, provideProxy } from "../../clients/https";
 import { blockOf, runnableIn, VALUE } from "../../clients/reader";
 import { FIRST_PASSWORD, isOlder } from "../../fixtures/first-example";
@@ -33,7 +34,6 @@ import {
   sendLogs,
   staging,
 } from "./recipes";
-import { commitOf, type Version } from "../../../upgrade/released-program";
 
 const UPGRADE = ["docs/projects.md", "Upgrade"] as const;
 
@@ -107,8 +107,10 @@ function upgradeOf(version: Version): Scenario {
   return {
     name: `docs: a project of ${version}'s init is upgraded without a restart, and its backups, job and alerts go on`,
     run: world =>
-      withTutorial(world, { source: `${REPOSITORY}#${commitOf(version)}`, version, registry: "chosen" }, tutorial =>
-        upgrade(tutorial, version),
+      withTutorial(
+        world,
+        { source: `${REPOSITORY}#${commitOf(version)}`, version, registry: "chosen" },
+        tutorial => upgrade(tutorial, version),
       ),
   };
 }

@@ -5,7 +5,13 @@ import * as path from "node:path";
 
 import { withEditedScripts } from "../../../upgrade/edited-scripts";
 import { clustersOf, type Recipe } from "../../../upgrade/released-clusters";
-import { programFor, RELEASED, releasedProgram, withData, type Version } from "../../../upgrade/released-program";
+import {
+  programFor,
+  RELEASED,
+  releasedProgram,
+  type Version,
+  withData,
+} from "../../../upgrade/released-program";
 import { must } from "../../faults/fault";
 import { powerOff } from "../../faults/host";
 import { hasFile, moveAsAdvised, write } from "../../fixtures/data";
