@@ -6,6 +6,7 @@ import runpy
 import ssl
 import subprocess
 import time
+from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
@@ -14,12 +15,14 @@ from test_checks import with_history
 
 from alerts import heartbeat, stacks
 from alerts.problems import advance, alerted, public_text
-from checks.swarm import check_swarm
+from checks.overlay import OverlayCheck
+from checks.swarm import blocked_encrypted_networks, check_swarm
 from checks.urls import certificate_problems
 from checks.violation import Rule, Violation
+from client.state import State, find_config
 from model.jobs import Triggers
 from model.quorum import Quorum
-from model.swarm import Swarm
+from model.swarm import Network, Swarm
 
 RULES = {"r": Rule.RUNNING, "c": Rule.CRASH_LOOP, "j": Rule.JOB}
 
@@ -132,3 +135,53 @@ def test_a_takeover_waits_for_stacks_that_the_program_declares_later(monkeypatch
 def test_a_first_cluster_gives_no_alert(monkeypatch, configs):
     leader = Leader(monkeypatch, configs, "")
     assert leader.set_up(["shop"]) + leader.minutes(3) + leader.deploy("shop") == "sssss"
+
+
+@pytest.fixture
+def blocked_network(monkeypatch):
+    """Returns the problems of a swarm in which an encrypted network spans two droplets without the tunnel."""
+    monkeypatch.setattr("checks.swarm.has_cloud_firewall", lambda: True)
+    cluster = Cluster(2)
+    cluster.deploy(request({"web": service(replicas=2)}))
+    spec = cluster.services["shop_web"].spec
+    cluster.run(spec, on=["n0", "n1"])
+    [network_id] = spec.template.networks
+    network = Network(id=network_id, name="shop_back", options={"encrypted": ""})
+    [problem] = blocked_encrypted_networks(replace(cluster.swarm, networks={"shop_back": network}))
+    return [problem]
+
+
+@pytest.fixture
+def leader_without_probe(monkeypatch, configs):
+    leader = Leader(monkeypatch, configs, "")
+    monkeypatch.setattr(heartbeat, "check_overlay", lambda _: OverlayCheck([], ["it cannot run"]))
+    leader.set_up([])
+    return leader
+
+
+def test_an_encrypted_network_recovers_while_the_overlay_probe_cannot_run(
+    monkeypatch, leader_without_probe, blocked_network
+):
+    monkeypatch.setattr(heartbeat, "check_swarm", lambda *_: blocked_network)
+    assert leader_without_probe.minutes(4) == "ssFF"
+    blocked_network.clear()
+    assert leader_without_probe.minutes(4) == "FFss"
+
+
+def store_alert(key, text):
+    State(heartbeat.STATE, find_config(heartbeat.STATE)).write({key: {"text": text, "wait": 0, "absent": 0}})
+
+
+def test_the_alert_of_version_0_11_0_about_an_encrypted_network_continues_and_ends(
+    monkeypatch, leader_without_probe, blocked_network
+):
+    store_alert("overlay shop_back", "the encrypted network shop_back carries nothing between nodes, because")
+    monkeypatch.setattr(heartbeat, "check_swarm", lambda *_: blocked_network)
+    assert leader_without_probe.minutes(5) == "FFFFF"
+    blocked_network.clear()
+    assert leader_without_probe.minutes(4) == "FFss"
+
+
+def test_an_alert_of_the_overlay_probe_stays_while_the_probe_cannot_run(leader_without_probe):
+    store_alert("overlay n1", "no packets pass between n0 and n1")
+    assert leader_without_probe.minutes(5) == "FFFFF"

@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 from urllib.request import Request, urlopen
 
 from alerts import URL_FILE, URLS_CONFIG
-from alerts.problems import Problems, advance, alerted, failing_urls, immediate_alerts
+from alerts.problems import Problems, advance, alerted, failing_urls, immediate_alerts, with_current_keys
 from alerts.stacks import (
     EMPTY_TAKEOVER,
     awaited_stacks,
@@ -54,6 +54,7 @@ def report(node: str, fetched_problems: Optional[Sequence[Violation]] = None) ->
         # This is a new swarm, which `pulumi up` has not told yet what it should run.
         return
 
+    previous = with_current_keys(state.value)
     stacks = expected_stacks(node)
     backups = volume_backups(swarm, may_cache=True)
     starting = starting_services(swarm, stacks)
@@ -61,7 +62,7 @@ def report(node: str, fetched_problems: Optional[Sequence[Violation]] = None) ->
     urls = UrlCheck(
         settings.get("address", ""),
         settings.get("ranges", []),
-        failing_urls(state.value),
+        failing_urls(previous),
         {*settings.get("http_ports", [])},
         pages=required_pages(node),
     )
@@ -79,15 +80,15 @@ def report(node: str, fetched_problems: Optional[Sequence[Violation]] = None) ->
     # Merge the findings with the stored problems. A problem causes an alert once it has lasted long enough.
     awaited = immediate_alerts(swarm, awaited_stacks(swarm, stacks))
     problems = {
-        **advance(state.value, swarm, violations),
-        **unverifiable_alerts(state.value, swarm, violations),
-        **(overlay_alerts(state.value) if overlay.unchecked else {}),
+        **advance(previous, swarm, violations),
+        **unverifiable_alerts(previous, swarm, violations),
+        **(overlay_alerts(previous) if overlay.unchecked else {}),
         **awaited,
     }
 
     # A cluster that has taken over another cluster's backups, but runs nothing yet, must not report success.
     is_empty = is_empty_takeover(swarm, stacks)
-    old_alerts = alerted(state.value)
+    old_alerts = alerted(previous)
     alerts = alerted(problems)
     new_alerts = alerts.keys() - old_alerts.keys() - awaited.keys()
     if old_alerts and new_alerts and not is_empty:

@@ -24,6 +24,20 @@ class TrackedProblem(TypedDict):
 Problems = Mapping[str, TrackedProblem]
 
 
+def with_current_keys(stored: Problems) -> Problems:
+    """Returns the stored problems under the keys that today's checks give them, so that an upgrade neither
+    repeats an alert nor keeps it forever. Version 0.11.0 stored a blocked encrypted network under the rule
+    of the overlay probe, and only its text tells them apart."""
+    problems = {}
+    for key, problem in stored.items():
+        rule, _, about = key.partition(" ")
+        if rule == Rule.OVERLAY.value and problem["text"].startswith("the encrypted network "):
+            problems[f"{Rule.ENCRYPTED_NETWORK.value} {about}"] = problem
+        else:
+            problems[key] = problem
+    return problems
+
+
 def advance(previous: Problems, swarm: Swarm, violations: Sequence[Violation]) -> dict[str, TrackedProblem]:
     """Returns the tracked problems after a check that has found `violations`. A problem that has caused an
     alert stays until it has been absent for `MINUTES` checks. In each problem, `wait` counts the checks that

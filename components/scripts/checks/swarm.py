@@ -96,7 +96,7 @@ def blocked_encrypted_networks(swarm: Swarm) -> Iterator[Violation]:
         node_ids = {task.node_id for service in users for task in swarm.active_tasks(service)}
         if network.is_encrypted and len(node_ids) > 1:
             yield Violation(
-                Rule.OVERLAY,
+                Rule.ENCRYPTED_NETWORK,
                 name,
                 f"the encrypted network {name} carries nothing between nodes, because DigitalOcean's firewall"
                 " drops its packets",

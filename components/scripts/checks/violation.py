@@ -40,6 +40,8 @@ class Rule(Enum):
     QUORUM = "quorum"
     # The overlay networks do not carry packets between two nodes.
     OVERLAY = "overlay"
+    # DigitalOcean's firewall drops the packets of an encrypted network.
+    ENCRYPTED_NETWORK = "encrypted-network"
     # The ingress network is running out of addresses.
     ADDRESSES = "addresses"
     BACKUP = "backup"
