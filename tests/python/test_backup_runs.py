@@ -1,6 +1,7 @@
 """What a backup stores and what the checks make of it, with a bucket, restic and swarm labels in memory."""
 
 import json
+import os
 from contextlib import nullcontext
 from dataclasses import replace
 from itertools import count
@@ -9,7 +10,8 @@ from unittest.mock import Mock
 import pytest
 from cluster import Cluster, request, service
 
-from backups import BackupError, history, job_runs, ownership, restore, take
+from alerts.problems import public_text
+from backups import BackupError, WrongPassword, history, job_runs, ownership, restic, restore, take
 from backups.bucket import Bucket
 from backups.journal import Journal
 from backups.main import set_up
@@ -268,7 +270,7 @@ def test_another_password_is_refused_without_the_probe(site, monkeypatch):
     monkeypatch.setattr("backups.main.is_set_up_for", lambda _: True)
     monkeypatch.setattr(Bucket, "delete", Mock())
     monkeypatch.setattr(Repository, "version", (0, 14))
-    monkeypatch.setattr(Repository, "snapshots", Mock(side_effect=BackupError("wrong password")))
+    monkeypatch.setattr(Repository, "snapshots", Mock(side_effect=WrongPassword("it does not open")))
     with pytest.raises(BackupError, match="have another password"):
         set_up("n0", replace(SETTINGS, password="other"))
     assert "probe" not in site.repositories
@@ -300,3 +302,50 @@ def test_the_advised_restore_selects_the_last_backup_without_incomplete_tag(site
     site.back_up()
     error = site.objects[f"results/{TARGET.key}"]["error"]
     assert f"restore {NAME} --at {times[-1]}`" in error if times else "restore" not in error
+
+
+def alert_and_status():
+    """Returns what an alert and what `status` say about the failed backup."""
+    cluster = Cluster(1)
+    cluster.deploy(request({"db": service("dumps")}))
+    [found] = checks.failed_volume_backups(checks.volume_backups(cluster.swarm))
+    return public_text(cluster.swarm, found), found.what
+
+
+def test_an_alert_quotes_no_output_of_a_failed_backup(site):
+    run = take.Run("n0", SETTINGS, Journal())
+    with run.recording_errors([TARGET]):
+        raise BackupError("a program has stopped: /payroll.xls", "a program has stopped")
+    run.report(TARGET.key)
+
+    alert, status = alert_and_status()
+    assert "failed: a program has stopped.\n" in alert
+    assert status.endswith("failed: a program has stopped: /payroll.xls")
+
+
+@pytest.mark.parametrize("kept", [{}, {"public_error": ""}, {"public_error": "an earlier failure"}])
+@pytest.mark.parametrize("failure", ["`restic backup` exited with 1", "the backup's local copy failed"])
+def test_an_alert_quotes_no_output_that_version_0_11_0_has_stored(site, failure, kept):
+    site.objects[f"results/{TARGET.key}"] = {**kept, "error": f"{failure}: /payroll.xls", "time": 1}
+
+    alert, status = alert_and_status()
+    assert f"failed: {failure}.\n" in alert
+    assert "payroll" in status
+
+
+@pytest.mark.parametrize(
+    ("output", "kind", "public"),
+    [
+        ("Fatal: unable to read /payroll.xls", BackupError, "`restic list` exited with 1"),
+        ("Fatal: wrong password or no key found", WrongPassword, restic.WRONG_PASSWORD),
+    ],
+)
+def test_the_errors_of_restic_have_a_kind_and_a_public_message(monkeypatch, tmp_path, output, kind, public):
+    program = tmp_path / "restic"
+    program.write_text(f"#!/bin/sh\necho '{output}' >&2\nexit 1\n")
+    program.chmod(0o755)
+    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
+
+    with pytest.raises(BackupError) as raised:
+        Repository(SETTINGS, FOLDER).run("list", "keys")
+    assert (raised.type, raised.value.public_message) == (kind, public)

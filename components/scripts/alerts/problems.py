@@ -1,6 +1,5 @@
 """Decides which findings are worth an alert, and words them for a third party."""
 
-import re
 from collections.abc import Mapping, Sequence
 from typing import TypedDict
 
@@ -92,7 +91,7 @@ def minutes_before_alert(swarm: Swarm, violation: Violation) -> int:
 def public_text(swarm: Swarm, violation: Violation) -> str:
     """Returns a violation's text for the receiver of alerts. Leaves out the errors of tasks and the output of
     programs, which may quote secrets or file names."""
-    what = re.sub(r"(exited with -?\d+|its local copy failed): .*", r"\1", violation.what, flags=re.DOTALL)
+    what = violation.public_what or violation.what
     for task in (task for service in swarm.services.values() for task in service.tasks if task.error):
         if what.endswith(task.error):
             what = what.removesuffix(task.error) + task.public_error

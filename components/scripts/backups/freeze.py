@@ -109,7 +109,8 @@ def copy_in_pause(
         resume_containers(journal)
 
     if error:
-        raise BackupError(f"the backup's local copy failed: {error}")
+        failure = "the backup's local copy failed"
+        raise BackupError(f"{failure}: {error}", failure)
     return time.monotonic() - began
 
 

@@ -4,7 +4,7 @@ import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from backups import BackupError
+from backups import BackupError, WrongPassword
 from backups.bucket import Bucket
 from backups.first import (
     FIRST_BACKUPS,
@@ -65,9 +65,7 @@ def set_up(node: str, settings: Settings) -> None:
                 existing.snapshots()
             probe.run("init")
         probe.run("list", "keys")
-    except BackupError as error:
-        if "wrong password" not in str(error):
-            raise
+    except WrongPassword as error:
         raise BackupError(
             f"the backups under {settings.storage.prefix} have another password, which cannot be changed."
             " Set that password again, or set another `volumeBackups.prefix` for the new password"

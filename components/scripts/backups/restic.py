@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Optional
 
-from backups import BackupError
+from backups import BackupError, WrongPassword
 from backups.bucket import Bucket
 from backups.settings import Settings
 from client.parse import parse_time
@@ -71,10 +71,11 @@ class Repository:
                         continue
                     status = process.returncode
                     if status and "wrong password" in errors:
-                        raise BackupError(WRONG_PASSWORD)
+                        raise WrongPassword(WRONG_PASSWORD)
                     is_harmless = status == FILES_SKIPPED and only_lacks_deleted_files(errors)
                     if status and not is_harmless:
-                        raise BackupError(f"`restic {args[0]}` exited with {status}: {cause_in(errors)}")
+                        failure = f"`restic {args[0]}` exited with {status}"
+                        raise BackupError(f"{failure}: {cause_in(errors)}", failure)
                     return output
             finally:
                 process.kill()

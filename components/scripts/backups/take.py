@@ -56,6 +56,7 @@ class Run:
         self.bucket = Bucket(settings.storage)
         # By the key of a target.
         self.errors: dict[str, str] = {}
+        self.public_errors: dict[str, str] = {}
         self.warnings: dict[str, str] = {}
         self.taken: dict[str, int] = {}
 
@@ -280,7 +281,8 @@ class Run:
             repository.run("check", f"--read-data-subset={part}/{parts}")
         except BackupError as error:
             raise BackupError(
-                f"{error}. If this repeats, the repository is damaged: set another `volumeBackups.prefix`"
+                f"{error}. If this repeats, the repository is damaged: set another `volumeBackups.prefix`",
+                error.public_message,
             ) from error
 
     def prune_and_check_size(self, source: Source, repository: Repository, taken_at: int) -> None:
@@ -314,11 +316,14 @@ class Run:
         try:
             yield
         except ERRORS as error:
+            public_reason = error.public_message if isinstance(error, BackupError) else ""
             for target in targets:
-                self.add_error(target, str(error))
+                self.add_error(target, str(error), public_reason)
 
-    def add_error(self, target: Target, reason: str) -> None:
+    def add_error(self, target: Target, reason: str, public_reason: str = "") -> None:
+        """public_reason: what an alert may say, if that is less than `reason`."""
         self.errors[target.key] = reason
+        self.public_errors[target.key] = public_reason or reason
         self.log(f"error: the backup of {target.name} failed: {reason}")
 
     def report(self, key: str) -> None:
@@ -326,6 +331,7 @@ class Run:
         result = {
             **self.bucket.read(f"results/{key}"),
             "error": self.errors.get(key, ""),
+            "public_error": self.public_errors.get(key, ""),
             "warning": self.warnings.get(key, ""),
             "time": time.time(),
         }

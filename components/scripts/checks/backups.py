@@ -48,6 +48,8 @@ class BackupState:
     warning: str = ""
     # What the bucket has lost. A newer backup may be good all the same.
     loss: str = ""
+    # The start of `error`, without the output of programs.
+    public_error: str = ""
 
 
 def volume_backups(swarm: Swarm, may_cache: bool = False) -> list[BackupState]:
@@ -101,14 +103,27 @@ def volume_backups(swarm: Swarm, may_cache: bool = False) -> list[BackupState]:
         if last_good_time and not error and "warning" not in result:
             # Version 0.6.0 has recorded a time before the backup's, with which `--at` would miss it.
             last_good_time = result["time"]
+        warning = result.get("warning", "")
         states.append(
-            BackupState(target, state, iso_time(last_good_time), error, result.get("warning", ""), loss)
+            BackupState(
+                target, state, iso_time(last_good_time), error, warning, loss, public_error_in(result)
+            )
         )
 
     # Cache only good results, so that the next call reads each problem again.
     good_keys = [f"results/{backup.target.key}" for backup in states if backup.state == "good"]
     cache.keep([] if loss else ["owner", *good_keys] if overdue else ["owner", "plan", *good_keys])
     return states
+
+
+def public_error_in(result: Json) -> str:
+    """Returns the error of a backup's result without the output of programs, which may contain file names."""
+    error: str = result.get("error", "")
+    public_error: str = result.get("public_error", "")
+    # Versions up to 0.11.0 store only the whole error, and keep the `public_error` of an earlier result.
+    if public_error and error.startswith(public_error):
+        return public_error
+    return re.sub(r"(exited with -?\d+|local copy failed): .*", r"\1", error, flags=re.DOTALL)
 
 
 def targets_with_lost_repository(
@@ -141,4 +156,10 @@ def failed_volume_backups(states: Sequence[BackupState]) -> Iterator[Violation]:
                 f"failed: {backup.error}" if backup.error else "is overdue: two scheduled runs were missed"
             )
             last = f"Its last good backup is from {backup.last}" if backup.last else "It has no good backup"
-            yield Violation(Rule.BACKUP, backup.target.name, f"{what} {problem}", f"{last}. {fix}")
+            yield Violation(
+                Rule.BACKUP,
+                backup.target.name,
+                f"{what} {problem}",
+                f"{last}. {fix}",
+                public_what=f"{what} failed: {backup.public_error}" if backup.error else "",
+            )

@@ -67,6 +67,8 @@ class Violation:
     node_id: str = ""
     # The IDs of the nodes that a service is waiting for, because they are down and no other node fits.
     awaited_nodes: Sequence[str] = ()
+    # Replaces `what` in an alert, if `what` quotes the output of a program.
+    public_what: str = ""
 
 
 def logs_or_restart(service: str) -> str:
