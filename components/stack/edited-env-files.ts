@@ -18,9 +18,8 @@ const notedFiles = oncePerRun(() => new Set<string>());
 /**
  * Returns a note for each local env file that was edited after its copy in `storedFiles`. Returns no notes in CI.
  * @param stack - A key of the configuration's `stacks`.
- * @param warnings - The stack's warnings, which may already say that production does not read a file.
  */
-export function editedEnvFileNotes(stack: string, merged: Merged, warnings: readonly string[]): string[] {
+export function editedEnvFileNotes(stack: string, merged: Merged): string[] {
   const configFile = stackFiles(path.resolve(pulumi.getRootDirectory())).get(pulumi.getStack());
   if (!configFile || process.env.CI) return [];
 
@@ -28,7 +27,7 @@ export function editedEnvFileNotes(stack: string, merged: Merged, warnings: read
   return [...disk.stored.keys].flatMap(([file, key]) => {
     const displayPath = path.relative(".", file);
     // Mention each file only once in a run, and only if the stack reads its copy as an env file.
-    if (warnings.some(warning => warning.startsWith(`${displayPath}: ${NOT_READ}`))) notedFiles().add(file);
+    if (merged.warnedEnvFiles.has(file)) notedFiles().add(file);
     if (notedFiles().has(file) || !disk.stored.used.has(file) || !disk.isEnvFile(file) || !isFile(file))
       return [];
     if (!differsFromCopy(file, merged) || isFromGit(file)) return [];

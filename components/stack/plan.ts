@@ -80,8 +80,7 @@ export function planOf(context: StackContext): Plan {
     const isEphemeral = !last.isNew && !pulumi.runtime.isDryRun();
     for (const note of [...real.notes, ...folders.notes]) void log.info(note, parent, undefined, isEphemeral);
     if (merged && settingPrefix && describesChanges())
-      for (const note of editedEnvFileNotes(context.resourceName, merged, real.warnings))
-        void log.info(note, parent);
+      for (const note of editedEnvFileNotes(context.resourceName, merged)) void log.info(note, parent);
 
     const unused = unusedVariableWarnings(requested.variables, merged?.used);
     for (const warning of [...real.warnings, ...folders.warnings, ...unused]) void log.warn(warning, parent);

@@ -77,8 +77,8 @@ export async function fetchPublicAddress(): Promise<string | undefined> {
 
 /** Checks that the Pulumi CLI is installed, and is recent enough. */
 async function checkPulumi(): Promise<Check> {
-  const check = await checkProgram("the Pulumi CLI", "pulumi", "version");
-  const version = /\d+\.\d+\.\d+/.exec(check.what)?.[0] ?? MIN_PULUMI;
+  const { check, printed } = await runForVersion("the Pulumi CLI", "pulumi", "version");
+  const version = /\d+\.\d+\.\d+/.exec(printed)?.[0] ?? MIN_PULUMI;
   const isOld = version.localeCompare(MIN_PULUMI, "en", { numeric: true }) < 0;
 
   return isOld
@@ -91,10 +91,20 @@ async function checkPulumi(): Promise<Check> {
 
 /** Checks that a program is installed, and reports its version. */
 async function checkProgram(title: string, program: string, versionFlag: string): Promise<Check> {
+  return (await runForVersion(title, program, versionFlag)).check;
+}
+
+/** Returns the check of a program, and the version that the program has printed. A missing program prints nothing. */
+async function runForVersion(
+  title: string,
+  program: string,
+  versionFlag: string,
+): Promise<{ check: Check; printed: string }> {
   try {
     const { stdout, stderr } = await run(program, [versionFlag]);
-    return { what: `${title} is ${(stdout || stderr).trim()}` };
+    const printed = (stdout || stderr).trim();
+    return { check: { what: `${title} is ${printed}` }, printed };
   } catch (error) {
-    return { what: `${title} is missing`, todo: messageOf(error) };
+    return { check: { what: `${title} is missing`, todo: messageOf(error) }, printed: "" };
   }
 }

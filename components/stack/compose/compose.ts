@@ -10,7 +10,7 @@ import { type ComposeError, ErrorCollector } from "./errors";
 import { TooLarge } from "./limits";
 import type { Disk } from "./load/disk";
 import { type Loaded, loadSources, type Sources } from "./load/sources";
-import { ADD_VARIABLE, type LookUp, passwordsIn, plainValues } from "./load/variables";
+import { type LookUp, passwordsIn, plainValues } from "./load/variables";
 import { selectServices } from "./select";
 import type { ComposeFile, Service } from "./table";
 import type { Build } from "./translate/builds";
@@ -77,6 +77,8 @@ export interface Merged {
   readonly used: ReadonlySet<string>;
   readonly lookUp: LookUp;
   readonly disk: Disk;
+  /** The local env files of which a warning says that production does not read them. */
+  readonly warnedEnvFiles: ReadonlySet<string>;
   /** The absolute paths of the stored files that each service mounts. */
   readonly mountedCopies: Readonly<Record<string, readonly string[]>>;
 }
@@ -106,18 +108,13 @@ export const readCompose = (sources: Sources): Compose => inspectCompose(sources
  * untranslated files (`merged`). If the files exceed a size limit, returns an empty stack with that one error.
  */
 export function inspectCompose(sources: Sources): { compose: Compose; merged?: Merged } {
-  const collector = new ErrorCollector();
+  const collector = new ErrorCollector(
+    // For a stack in Pulumi's configuration, the advice names the command that sets the variable.
+    sources.settingPrefix ? name => setValue(name, sources) : undefined,
+  );
   try {
     const { merged, ...compose } = loadAndTranslate(sources, collector);
-
-    // For a stack in Pulumi's configuration, an error about an unset variable names the command that sets the
-    // variable.
-    const errors = collector.all.map(error =>
-      sources.settingPrefix && error.variable
-        ? { ...error, reason: error.reason.replace(ADD_VARIABLE, setValue(error.variable, sources)) }
-        : error,
-    );
-    return { compose: { ...compose, errors }, merged };
+    return { compose: { ...compose, errors: collector.all }, merged };
   } catch (error) {
     if (!(error instanceof TooLarge)) throw error;
     return { compose: { ...EMPTY_STACK, errors: [{ path: "compose", reason: error.message }] } };
@@ -145,7 +142,10 @@ function loadAndTranslate(
   for (const service of deployed) warnOfDiscarded(service, file, translation);
   warnOfStoredFiles(deployed, file, translation);
   warnOfUnknownServices(Object.keys(written).map(deployedName), translation);
-  new LocalVariables(deployed, file, translation).report(referenced, files.variableFiles);
+  const warnedEnvFiles = new LocalVariables(deployed, file, translation).report(
+    referenced,
+    files.variableFiles,
+  );
 
   const forSwarm = { services, ...translateObjects(parts) };
   warnOfLabels(forSwarm, translation);
@@ -158,6 +158,7 @@ function loadAndTranslate(
       used: new Set(used),
       lookUp,
       disk,
+      warnedEnvFiles,
       mountedCopies: Object.fromEntries(
         deployed.map(service => [service.name, mountedCopies(service, file, translation)]),
       ),

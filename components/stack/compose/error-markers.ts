@@ -25,10 +25,17 @@ export const hasErrorMarker = (text: string): boolean => text.includes("\0");
 export function reportMarkers(text: string, at: string, addError: AddError): void {
   if (!hasErrorMarker(text)) return;
 
-  const variables = new Map([...text.matchAll(MARKER)].map(([, hex = "", variable]) => [hex, variable]));
-  if (variables.size === 0) addError(at, "contains a NUL character, which is not allowed; remove it");
-  for (const [hex, variable] of variables)
-    addError(at, Buffer.from(hex, "hex").toString(), variable ? { kind: "unset-variable", variable } : {});
+  const markers = new Map([...text.matchAll(MARKER)].map(marker => [marker[0], marker]));
+  if (markers.size === 0) addError(at, "contains a NUL character, which is not allowed; remove it");
+
+  for (const [, hex = "", variable, isRequired] of markers.values()) {
+    const advice = isRequired ? "set" : "set-or-allow-empty";
+    addError(at, Buffer.from(hex, "hex").toString(), {
+      // One value can refer to several variables.
+      isIndependent: true,
+      ...(variable && { kind: "unset-variable", variable, advice }),
+    });
+  }
 }
 
 /**

@@ -21,6 +21,11 @@ export class ErrorCollector {
   /** The names of the jobs, which are translated as services. */
   public jobs: readonly string[] = [];
 
+  /** @param howToSet - Returns the advice on how to give a variable a value. */
+  public constructor(
+    private readonly howToSet: (variable: string) => string = () => "add it to `variables`",
+  ) {}
+
   /** Returns a key path as the user has written it: `jobs.dump.image` for `services.dump.image`. */
   public asWritten(at: string): string {
     return this.jobs.some(name => `${at}.`.startsWith(`services.${name}.`))
@@ -42,15 +47,24 @@ export class ErrorCollector {
   };
 
   /** Records an error at a key path or a line of the given file. */
-  public add(file: string, at: string, reason: string, details?: ErrorDetails): void {
+  public add(file: string, at: string, problem: string, details: ErrorDetails = {}): void {
+    const { advice, isIndependent, ...facts } = details;
     const path = [file, this.asWritten(at)].filter(Boolean).join(": ") || "compose";
+    const reason =
+      advice && facts.variable ? `${problem}; ${this.adviceFor(facts.variable, advice)}` : problem;
+
     // A second error at the same path is usually caused by the first, so it is dropped. Errors about unset variables
     // and missing files are always kept, because one value can refer to several variables or files.
-    const isIndependent = /variable|does not exist$/.test(reason);
-    const isDuplicate = this.all.some(
-      error => error.path === path && (error.reason === reason || !isIndependent),
-    );
-    if (!isDuplicate && this.all.length < MAX_ERRORS) this.all.push({ path, reason, ...details });
+    const isKept = isIndependent === true || facts.kind === "unset-variable" || facts.kind === "missing-file";
+    const isDuplicate = this.all.some(error => error.path === path && (error.reason === reason || !isKept));
+    if (!isDuplicate && this.all.length < MAX_ERRORS) this.all.push({ path, reason, ...facts });
+  }
+
+  private adviceFor(variable: string, advice: ErrorDetails["advice"]): string {
+    const set = this.howToSet(variable);
+    return advice === "set"
+      ? set
+      : `${set}, or write \${${variable}:-} if it may be empty, or "$$" for a dollar sign`;
   }
 
   /**

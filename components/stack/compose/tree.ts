@@ -5,6 +5,10 @@ export interface ErrorDetails {
   readonly kind?: "unset-variable" | "no-service" | "local-mount" | "missing-file";
   /** For `unset-variable`: its name. */
   readonly variable?: string;
+  /** For `unset-variable`: the advice that follows the reason. The file may also allow an empty value, unless it requires one. */
+  readonly advice?: "set" | "set-or-allow-empty";
+  /** Whether the error cannot result from an earlier error at the same key, so that both are reported. */
+  readonly isIndependent?: boolean;
   /** For `local-mount`: the service, and the path in its container. */
   readonly service?: string;
   readonly target?: string;

@@ -9,9 +9,6 @@ export type LookUp = (name: string) => string | undefined;
 /** The placeholder that a preview shows instead of a secret value. */
 export const HIDDEN = "[secret]";
 
-/** The advice for an unset variable. For a stack in the configuration, `inspectCompose` names the command instead. */
-export const ADD_VARIABLE = "add it to `variables`";
-
 const TOO_LONG = errorMarker(
   `is longer than ${MAX_VALUE_BYTES / MIB} MiB after its variables are substituted; shorten the value`,
 );
@@ -65,10 +62,7 @@ export const onlyVariable = (text: string): string | undefined =>
 
 /** Returns the error message for an unset variable. @param customMessage - The custom message in `${NAME:?message}`. */
 function unsetMessage(name: string, customMessage?: string): string {
-  const message = `the variable ${name} has no value${customMessage ? ` (${customMessage.slice(0, 200)})` : ""}; ${ADD_VARIABLE}`;
-  return customMessage === undefined
-    ? `${message}, or write \${${name}:-} if it may be empty, or "$$" for a dollar sign`
-    : message;
+  return `the variable ${name} has no value${customMessage ? ` (${customMessage.slice(0, 200)})` : ""}`;
 }
 
 /**

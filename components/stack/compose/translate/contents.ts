@@ -2,7 +2,6 @@
 import { reportMarkers } from "../error-markers";
 import { KIB } from "../limits";
 import type { Disk, Report } from "../load/disk";
-import { ADD_VARIABLE } from "../load/variables";
 import type { ComposeFile } from "../table";
 import type { Tree } from "../tree";
 import type { TranslationContext } from "./context";
@@ -82,9 +81,10 @@ export function readContents(
     const bytes = file ? readFile(kind, file, disk, report) : Buffer.from(text);
 
     if (bytes?.length === 0 && environment)
-      addError(at, `the variable ${environment} has no value; ${ADD_VARIABLE}`, {
+      addError(at, `the variable ${environment} has no value`, {
         kind: "unset-variable",
         variable: environment,
+        advice: "set",
       });
     else if (bytes?.length === 0)
       addError(at, "is empty, which Swarm does not allow; give it a non-empty `file` or `environment`");

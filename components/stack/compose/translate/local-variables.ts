@@ -50,19 +50,22 @@ export class LocalVariables {
    * hides.
    * @param used - The names of the variables that the compose files refer to.
    * @param variableFiles - The env files that those variables are read from.
+   * @returns The local env files that have got a warning.
    */
-  public report(used: ReadonlySet<string>, variableFiles: readonly string[]): void {
+  public report(used: ReadonlySet<string>, variableFiles: readonly string[]): Set<string> {
     const missing = [
       ...this.services.flatMap(service => this.missingIn(service)),
       ...this.missingVariables(used, variableFiles),
     ];
-    for (const file of new Set(missing.map(entry => entry.file)))
+    const files = new Set(missing.map(entry => entry.file));
+    for (const file of files)
       this.warnOfMissing(
         file,
         missing.filter(entry => entry.file === file),
       );
 
     for (const service of this.services) this.warnOfHiddenEntries(service);
+    return files;
   }
 
   /** Returns the entries of a local file, except those that are meant only for this machine. */
