@@ -10,6 +10,7 @@ from deploy.model.request import Request
 from deploy.plan.actions import plan_service, with_changing_dependencies
 from deploy.plan.aliases import IsolationPlan, isolate, plan_isolation
 from deploy.plan.drafts import Draft, draft_services, written_specs
+from deploy.plan.encryption import EncryptionCheck, check_encryption
 from deploy.plan.folders import keep_volumes
 from deploy.plan.hold import keep_hold, without_one_offs
 from deploy.plan.networks import NetworkPlan, plan_networks
@@ -61,6 +62,7 @@ class Decisions:
     placement: Placement
     services: Mapping[str, ServicePlan]
     networks: NetworkPlan
+    encryption: EncryptionCheck
     # The volumes and paths that the swarm has had and no node has now, each with a service that needs it.
     lost: dict[str, Draft]
     # The volumes and paths that would start empty.
@@ -131,6 +133,7 @@ def decide(request: Request, swarm: Swarm, facts: Facts, fallback: Sequence[Serv
         placement=placement,
         services=services,
         networks=networks,
+        encryption=check_encryption(request, swarm, facts),
         lost=lost_data(swarm, drafts, facts),
         new=new_data(swarm, drafts, facts),
         copies=copies,

@@ -10,7 +10,6 @@ from deploy.plan.conflicts import conflicts, other_owner_errors, volume_label_wa
 from deploy.plan.continuity import continuity_refusals, continuity_warnings
 from deploy.plan.decisions import Decisions, decide
 from deploy.plan.drafts import settings_warnings
-from deploy.plan.encryption import check_encryption
 from deploy.plan.folders import folder_refusals
 from deploy.plan.hold import hold_warnings
 from deploy.plan.operations import (
@@ -37,6 +36,9 @@ from model.swarm import Swarm
 from model.traefik import Route, routes_of
 from shared.service_labels import HELPER_OF_LABEL
 
+# The refusals and the warnings of each service.
+SharedDataChecks = list[tuple[list[str], list[PlanWarning]]]
+
 
 def plan_deployment(
     request: Request, swarm: Swarm, facts: Facts, fallback: Sequence[ServiceSpec] = ()
@@ -53,9 +55,10 @@ def plan_deployment(
     services = decided.services
     placement = decided.placement
     removals, unpruned = plan_removals(decided)
+    shared_data = check_shared_data(decided)
     return Plan(
-        refusals=list(dict.fromkeys(refusals_of(decided))),
-        warnings=list(warnings_of(decided)),
+        refusals=list(dict.fromkeys(refusals_of(decided, shared_data))),
+        warnings=list(warnings_of(decided, shared_data)),
         hold=decided.hold,
         services=services,
         removals=removals,
@@ -80,7 +83,7 @@ def plan_deployment(
     )
 
 
-def refusals_of(decided: Decisions) -> Iterator[str]:
+def refusals_of(decided: Decisions, shared_data: SharedDataChecks) -> Iterator[str]:
     """Yields the errors that refuse the deployment, in the order in which they are printed."""
     request = decided.request
     swarm = decided.swarm
@@ -98,11 +101,11 @@ def refusals_of(decided: Decisions) -> Iterator[str]:
     yield from decided.isolation.refusals
     yield from conflicts(request, swarm, drafts, placement.blocked)
     yield from decided.networks.refusals
-    yield from check_encryption(request, swarm, facts).refusals
+    yield from decided.encryption.refusals
     yield from continuity_refusals(request, swarm, drafts)
     yield from folder_refusals(request, swarm, decided.data_to_restore)
     yield from ownership_refusals(request, swarm, drafts, facts.claims)
-    for refusals, _ in check_shared_data(decided):
+    for refusals, _ in shared_data:
         yield from refusals
     yield from placement.refusals
     yield from label_refusals(drafts)
@@ -110,7 +113,7 @@ def refusals_of(decided: Decisions) -> Iterator[str]:
     yield from blocked_one_offs(request, swarm, decided.services, placement)
 
 
-def warnings_of(decided: Decisions) -> Iterator[PlanWarning]:
+def warnings_of(decided: Decisions, shared_data: SharedDataChecks) -> Iterator[PlanWarning]:
     """Yields the deployment's warnings, in the order in which they are printed."""
     request = decided.request
     swarm = decided.swarm
@@ -123,18 +126,18 @@ def warnings_of(decided: Decisions) -> Iterator[PlanWarning]:
     yield from decided.cycle_warnings
     yield from decided.kept_volume_warnings
     yield from decided.isolation.warnings
-    yield from check_encryption(request, swarm, decided.facts).warnings
+    yield from decided.encryption.warnings
     yield from label_warnings(swarm, decided.written)
     yield from volume_label_warnings(request, swarm, decided.drafts)
     for draft in decided.planned_drafts:
         yield from settings_warnings(draft, decided.services[draft.name].role)
         yield from continuity_warnings(draft)
-    for _, warnings in check_shared_data(decided):
+    for _, warnings in shared_data:
         yield from warnings
     yield from decided.placement.warnings
 
 
-def check_shared_data(decided: Decisions) -> list[tuple[list[str], list[PlanWarning]]]:
+def check_shared_data(decided: Decisions) -> SharedDataChecks:
     """Returns each placed service's refusals and warnings about data that another stack uses too."""
     nodes = decided.placement.nodes
     return [
