@@ -34,7 +34,7 @@ export const DOCKER_API_PORT = 2376;
 export const GOSSIP_PORT = 7946;
 /** scripts/checks/hosts.py has the same number. */
 export const REPORT_PORT = 7947;
-/** scripts/boot/tunnel.sh has the same number. */
+/** The scripts define this port once in each of their languages, and tests/scripts/tunnel.test.ts compares the numbers. */
 export const TUNNEL_PORT = 7949;
 
 const PORT_RANGE_PATTERN = /^(\d+)(?:-(\d+))?(?:\/(tcp|udp))?$/;

@@ -1,6 +1,9 @@
 /** The failures of the tunnel's setup. The scenario "encrypted networks:" runs the tunnel on a real kernel. */
+import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
+import * as path from "node:path";
 
+import { TUNNEL_PORT } from "../../components/network/ports";
 import { FakeHost } from "./fake-host";
 import { JOIN } from "./join-input";
 
@@ -14,6 +17,17 @@ function hostWith(...modules: string[]): FakeHost {
   return host;
 }
 const options = (host: FakeHost) => ({ env: { MODULES: host.path("modules"), TUNNEL: host.path("tunnel") } });
+
+test("the firewall, the tunnel and the deployments agree on the tunnel's port", () => {
+  const cwd = path.join(__dirname, "../../components/scripts");
+  const portFrom = (program: string, ...args: string[]) =>
+    Number(execFileSync(program, args, { cwd, encoding: "utf8" }));
+
+  expect(portFrom("sh", "boot/tunnel.sh", "port")).toBe(TUNNEL_PORT);
+  expect(portFrom("python3", "-Bc", "from deploy.inspect.swarm import TUNNEL_PORT; print(TUNNEL_PORT)")).toBe(
+    TUNNEL_PORT,
+  );
+});
 
 test.each([
   ["fails", "fail-modprobe", " (FATAL: not found)"],

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Carries the ESP packets of Docker's encrypted overlay networks in UDP, because DigitalOcean's firewall drops ESP.
 # Docker still encrypts, and the swarm still rotates the keys, so the tunnel has no keys and no list of peers.
-# Usage: tunnel.sh modules | up ADDRESS | down | check
+# Usage: tunnel.sh modules | up ADDRESS | down | check | port
 # ADDRESS is the node's data path address. A systemd unit runs `up` at every boot: see shared/tunnel.sh.
 set -eu
 
@@ -103,5 +103,6 @@ case ${1-} in
   up) up "$2" ;;
   down) down ;;
   check) has_port && has_rule && has_route && has_filter ;;
-  *) echo "usage: $0 modules | up ADDRESS | down | check" >&2 && exit 2 ;;
+  port) echo $PORT ;;
+  *) echo "usage: $0 modules | up ADDRESS | down | check | port" >&2 && exit 2 ;;
 esac

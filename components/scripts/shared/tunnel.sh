@@ -9,12 +9,12 @@
 TUNNEL=${TUNNEL:-/usr/local/sbin/digitalocean-swarm-tunnel}
 TUNNEL_UNIT=digitalocean-swarm-tunnel.service
 TUNNEL_DROP_IN=$UNITS/nftables.service.d/digitalocean-swarm-tunnel.conf
-TUNNEL_PORT=7949
 
 # install_tunnel ADDRESS DATA_PATH_PORT: sets the tunnel up now, and at every boot. Restarts neither Docker nor a task.
 # If a first setup of the tunnel fails, nothing of it remains, because Pulumi would not know that it has anything to remove.
 install_tunnel() {
-  local reason alternative="remove the setting"
+  local port reason alternative="remove the setting"
+  port=$(sh boot/tunnel.sh port)
   # The setting cannot be removed once encrypted networks depend on it.
   [[ ! -e $TUNNEL ]] || alternative="replace the node"
   require_encrypting_engine "$2"
@@ -22,13 +22,13 @@ install_tunnel() {
   reason=$(sh boot/tunnel.sh modules 2>&1) ||
     fail "encryptedOverlays: $reason. Check that this node's kernel has the module, and that no file in /etc/modprobe.d blocks it, or $alternative. Then run 'pulumi up' again"
 
-  if [[ ! -e $TUNNEL ]] && reason=$(active_host_firewall "$TUNNEL_PORT"); then
-    say "warning: on this host $reason. For encryptedOverlays, that firewall must let the other nodes reach $TUNNEL_PORT/udp, and must accept the packets of the interface swarm-esp"
+  if [[ ! -e $TUNNEL ]] && reason=$(active_host_firewall "$port"); then
+    say "warning: on this host $reason. For encryptedOverlays, that firewall must let the other nodes reach $port/udp, and must accept the packets of the interface swarm-esp"
   fi
 
   if ! reason=$(sh boot/tunnel.sh up "$1" 2>&1); then
     [[ -e $TUNNEL ]] || sh boot/tunnel.sh down
-    fail "encryptedOverlays: the tunnel could not be set up ($reason). Stop any program on this node that uses $TUNNEL_PORT/udp (see 'ss -lunp'), or $alternative"
+    fail "encryptedOverlays: the tunnel could not be set up ($reason). Stop any program on this node that uses $port/udp (see 'ss -lunp'), or $alternative"
   fi
 
   install --mode 755 boot/tunnel.sh "$TUNNEL"

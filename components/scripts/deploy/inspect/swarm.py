@@ -10,7 +10,7 @@ from images import PORT, store
 from model.swarm import ContentKind, Swarm
 from shared.swarm import noted_generation
 
-# boot/tunnel.sh has the same number.
+# components/network/ports.ts has the same number.
 TUNNEL_PORT = 7949
 
 
