@@ -8,6 +8,7 @@ import { relayWarnings } from "../swarm/commands/result";
 import type { Upload } from "./build/upload";
 import type { Compose } from "./compose/compose";
 import type { StackContext } from "./context";
+import { deployCommandLine } from "./deploy-command";
 import { closeLogins, logInEarly, usableLogins } from "./early-logins";
 import { saveMounts } from "./mounts";
 import type { Plan } from "./plan";
@@ -15,7 +16,7 @@ import { confirmed } from "./preview/confirmation";
 import { previewRelease } from "./preview/preview";
 import { snapshotOf } from "./preview/snapshot";
 import { type Request, requestOf, stdinOf } from "./request";
-import { copyScripts, deployCommandLine } from "./scripts";
+import { uploadScripts } from "./script-upload";
 import { replaceOnNewSwarm, triggersOf } from "./triggers";
 
 export interface DeployCommand {
@@ -45,7 +46,7 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
     attempt: next,
     ...(await prepareManager(context, await plan.upload, next, confirmation)),
   }));
-  const copied = copyScripts(context, attempt, needsScripts);
+  const copied = uploadScripts(context, attempt, needsScripts);
   const savedMounts = saveMounts(context, request.mounts, snapshot, attempt, copied);
 
   const command = new remote.Command(

@@ -12,7 +12,7 @@ import { surroundings } from "../surroundings/surroundings";
 import type { EarlyStore } from "./build/store";
 import type { Upload } from "./build/upload";
 import type { StackContext } from "./context";
-import { type ScriptCheck, startScriptCheck } from "./scripts";
+import { type ScriptCheck, startScriptCheck } from "./script-check";
 
 export interface EarlyLogins {
   readonly store?: EarlyStore;
@@ -42,7 +42,7 @@ export async function usableLogins(context: StackContext, early: EarlyLogins): P
 
   // The control endpoint keeps its address when it moves to another manager, and an open connection may not notice.
   const { cluster } = context;
-  return !cluster || (await known(cluster.site.firstManagerId)) === managerId ? early : {};
+  return !cluster || (await known(cluster.infrastructure.firstManagerId)) === managerId ? early : {};
 }
 
 export function closeLogins({ store, scripts }: EarlyLogins): void {

@@ -19,6 +19,13 @@ const RECHECK_SECONDS = 3;
 
 const nameInStore = (image: string): string => image.slice(STORE_PREFIX.length);
 
+/** Logs in to the manager, and starts the program that receives images. */
+function startReceiver(login: Login): RemoteProgram {
+  const sudo = (login.user ?? "root") === "root" ? "" : "sudo -n";
+  const command = `cd ${SCRIPTS} 2>/dev/null || { echo ${quote(NO_STORE)} >&2; exit 1; }; exec ${sudo} python3 -ES -m images.receive`;
+  return new RemoteProgram(login, command);
+}
+
 /** A login to the store that was started before the images may be sent. */
 export interface EarlyStore {
   /** Asks again which images the store lacks. Returns `undefined` if the login has failed or the connection is lost. */
@@ -29,16 +36,11 @@ export interface EarlyStore {
 export class Store {
   /** The images that the store did not have when it was last asked. */
   public missing: readonly string[] = [];
-  private readonly program: RemoteProgram;
 
   private constructor(
-    login: Login,
+    private readonly program: RemoteProgram,
     private readonly images: readonly string[],
-  ) {
-    const sudo = (login.user ?? "root") === "root" ? "" : "sudo -n";
-    const command = `cd ${SCRIPTS} 2>/dev/null || { echo ${quote(NO_STORE)} >&2; exit 1; }; exec ${sudo} python3 -ES -m images.receive`;
-    this.program = new RemoteProgram(login, command);
-  }
+  ) {}
 
   /**
    * Connects to the image store over SSH, and finds out which of the images the store lacks. A failed connection is
@@ -49,7 +51,7 @@ export class Store {
     const deadline = Date.now() + CONNECT_SECONDS * 1000;
     for (;;) {
       try {
-        return await new Store(login, images).findMissing(RESPONSE_SECONDS);
+        return await new Store(startReceiver(login), images).findMissing(RESPONSE_SECONDS);
       } catch (error) {
         if (!(error instanceof RemoteError && error.code === NO_CONNECTION) || Date.now() > deadline)
           throw error;
@@ -60,7 +62,7 @@ export class Store {
 
   /** Tries once to do the work of `open` in the background. After a failure, the caller uses `open`, which reports the cause. */
   public static openEarly(login: Login, images: readonly string[]): EarlyStore {
-    const store = new Store(login, images);
+    const store = new Store(startReceiver(login), images);
     const opened = store.findMissing(RESPONSE_SECONDS).catch(() => undefined);
     return {
       resume: async () => (await opened)?.findMissing(RECHECK_SECONDS).catch(() => undefined),
