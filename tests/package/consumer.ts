@@ -5,6 +5,7 @@ import execa from "execa";
 import ts from "typescript";
 
 import type { Graph } from "./run-graph";
+import { withWorkingTreeCopy } from "./working-tree";
 
 const ROOT = path.resolve(__dirname, "../..");
 
@@ -21,24 +22,15 @@ export interface Packed {
   readonly files: readonly string[];
 }
 
-let earlier: Promise<unknown> = Promise.resolve();
-
-/** Runs `act`, which packs the working tree. Calls run one after the other, because each of them builds `dist/`. */
-export function whilePacking<T>(act: () => Promise<T>): Promise<T> {
-  const packed = earlier.then(act);
-  earlier = packed.catch(() => undefined);
-  return packed;
-}
-
 /** Packs the working tree, as for a release. */
-export const pack = (into: string): Promise<Packed> => whilePacking(() => makePackage(into));
+export const pack = (into: string): Promise<Packed> => withWorkingTreeCopy(copy => makePackage(copy, into));
 
-async function makePackage(into: string): Promise<Packed> {
+async function makePackage(source: string, into: string): Promise<Packed> {
   await mkdir(into, { recursive: true });
   const { stdout } = await execa(
     "npm",
     ["pack", "--ignore-scripts=false", "--json", "--pack-destination", into],
-    { cwd: ROOT },
+    { cwd: source },
   );
   // npm 12 prints an object, and earlier versions print an array.
   const [made] = Object.values(JSON.parse(stdout) as object) as [

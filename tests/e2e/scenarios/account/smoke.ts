@@ -4,7 +4,7 @@ import * as assert from "node:assert/strict";
 import { quote } from "../../../../components/common/quote";
 import { hasMesh } from "../../../../lab/engine/mesh";
 import { hasTunnelModules } from "../../../../lab/engine/tunnel";
-import { whilePacking } from "../../../package/consumer";
+import { withWorkingTreeCopy } from "../../../package/working-tree";
 import { ask, limitDroplets } from "../../clients/account-api";
 import { labAuthority, provideProxy, PROXY } from "../../clients/https";
 import { ownAddress, Reader } from "../../clients/reader";
@@ -130,9 +130,21 @@ async function withReader(
     const visitor = await outside.visitorEnvironment();
     const authorities = [await labAuthority(world), await outside.root()].join("\n");
     const env = { ...(await trusting(world, authorities, visitor)), DIGITALOCEAN_TOKEN: TOKEN };
-    await Reader.begin(world, reader => act(reader, outside), env);
+    await Reader.begin(world, reader => withOwnTools(reader, () => act(reader, outside)), env);
   });
   await ask(world, "DELETE", "domains/example.org");
+}
+
+/** Runs `act` while the reader's `tools/` leads to a copy of the working tree, which the smoke test's `init` then packs. */
+function withOwnTools(reader: Reader, act: () => Promise<void>): Promise<void> {
+  return withWorkingTreeCopy(async copy => {
+    // The smoke test's report names a commit.
+    await reader.run(
+      `git init -q ${quote(copy)} && git -C ${quote(copy)} -c user.name=Ada -c user.email=ada@example.org commit -q --allow-empty -m Copy`,
+    );
+    await reader.run(`ln -sfn ${quote(`${copy}/tools`)} ${quote(`${reader.clone}/tools`)}`);
+    await act();
+  });
 }
 
 /** Runs a smoke test that must pass, on droplets that get the stand-ins for public images. Returns its report. */
@@ -163,13 +175,10 @@ async function smoke(
   flags: readonly string[],
 ): Promise<string> {
   const args = ["--address", await ownAddress(world), ...flags].map(quote).join(" ");
-  // The test's `init` packs the working tree.
-  await whilePacking(() =>
-    reader.paste(
-      `npm run --silent smoke -- ${args} | tee -i report.md || echo "status $?" >>report.md`,
-      [],
-      LONGEST_MS,
-    ),
+  await reader.paste(
+    `npm run --silent smoke -- ${args} | tee -i report.md || echo "status $?" >>report.md`,
+    [],
+    LONGEST_MS,
   );
 
   const report = await reader.run("cat report.md");

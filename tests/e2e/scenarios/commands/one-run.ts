@@ -25,8 +25,6 @@ import { closedTerminal, editDuringQuestion, maskedWords } from "./one-run-quest
 
 export const ONE_RUN: Scenario = {
   name: "one run: `deploy` asks during an ordinary release, and previews in every doubtful case",
-  // A scenario that packs the package rebuilds `dist/`, and `deploy` rightly runs a preview after that.
-  alone: true,
   async run(world) {
     await world.destroy();
     await provideProxy(world, /manager/);

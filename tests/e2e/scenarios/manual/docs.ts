@@ -1,7 +1,6 @@
 import * as assert from "node:assert/strict";
-import * as path from "node:path";
 
-import { whilePacking } from "../../../package/consumer";
+import { withWorkingTreeCopy } from "../../../package/working-tree";
 import { blockOf, Reader } from "../../clients/reader";
 import { pageAt } from "../../clients/traffic";
 import { containersOf } from "../../fixtures/data";
@@ -36,9 +35,7 @@ async function moveOutOfClone(world: World, reader: Reader): Promise<void> {
   await reader.run("cp ../clone/examples/hello/compose.yaml .");
   // The reader's clone consists of links, which npm does not pack.
   const commands = blockOf("docs/projects.md", "pulumi new").replace("cp CLONE", `cp ${reader.clone}`);
-  await whilePacking(() =>
-    reader.paste(commands.replaceAll("CLONE", path.resolve(__dirname, "../../../.."))),
-  );
+  await withWorkingTreeCopy(copy => reader.paste(commands.replaceAll("CLONE", copy)));
   reader.workIn("deploy");
   await reader.run("pulumi up --yes --skip-preview --expect-no-changes");
   assert.deepEqual(await containersOf(world, "hello_web"), containers);
