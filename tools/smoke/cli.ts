@@ -14,8 +14,9 @@ import { apiLoginOf } from "../../commands/pulumi/api-login";
 import { checkMachine, fetchPublicAddress } from "../../commands/verbs/doctor/machine";
 import { checkLeftovers, destroy, inventory, newResources } from "./cleanup";
 import { collectLogs } from "./node-logs";
-import { Project, ROOT } from "./project";
+import { Project } from "./project";
 import { Report } from "./report";
+import { ROOT } from "./root";
 import { type Settings, stepsOf } from "./steps";
 import { Transcript } from "./transcript";
 

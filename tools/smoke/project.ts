@@ -10,9 +10,9 @@ import { createInterface } from "node:readline";
 
 import { CommandFailed } from "../../commands/common/process";
 import { quote } from "../../components/common/quote";
+import { ROOT } from "./root";
 import type { Transcript } from "./transcript";
 
-export const ROOT = path.resolve(__dirname, "../..");
 /** The longest that a command may run, in minutes. */
 const LONGEST_MINUTES = 40;
 /** The longest that a command may take to stop, in minutes. */

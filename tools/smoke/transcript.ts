@@ -5,7 +5,7 @@ import * as path from "node:path";
 import { stripVTControlCharacters } from "node:util";
 
 import { redactor } from "../../commands/common/redact";
-import { ROOT } from "./project";
+import { ROOT } from "./root";
 
 /** After this many seconds without output, the terminal shows that the step still runs. */
 const SILENCE_SECONDS = 30;
