@@ -1,4 +1,4 @@
-# All scenarios, in fixed shards, and the property tests. To repeat a shard: npm run e2e -- --shard 3/12
+# All scenarios, in fixed shards, and the random tests. To repeat a shard: npm run e2e -- --shard 3/12
 name: scenarios
 on:
   schedule:
@@ -38,3 +38,27 @@ jobs:
       - uses: ./.github/actions/setup
       - name: Run the property tests with a random seed and 1,000 examples
         run: npm run test:properties
+  # Each run has new seeds, and a failure prints how to repeat it. The counts bound the work, and the timeout ends a hang.
+  random:
+    if: github.ref_type != 'tag'
+    name: random ${{ matrix.name }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - name: walk
+            command: npm run walk -- --seed "$SEED" --steps 50 --shrink-minutes 15
+          - name: edits
+            command: npm run edits -- --seed "$SEED" --seeds 5 --steps 50 --shrink-minutes 5
+          - name: damage
+            command: 'DAMAGE_SEED="$SEED" DAMAGE_BREAKS=4 npm run e2e -- --no-skips --grep "repair: after random"'
+    steps:
+      - uses: actions/checkout@v6
+      - uses: ./.github/actions/setup
+      - name: Run the test as root, which the lab needs
+        run: sudo --preserve-env env "PATH=$PATH" ${{ matrix.command }}
+        env:
+          # A test uses up to ten consecutive seeds.
+          SEED: ${{ github.run_number }}0
