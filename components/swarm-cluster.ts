@@ -33,7 +33,7 @@ import { type LoginKey, loginKey } from "./nodes/login-key";
 import type { NodeOutput, SwarmNode } from "./nodes/node";
 import { NodePool } from "./nodes/node-pool";
 import { assignToProject } from "./nodes/project";
-import { type AccessOutput, registerCluster } from "./ssh/access";
+import { type AccessOutput, type ClusterInfrastructure, registerCluster } from "./ssh/access";
 import type { SshProxyOutput } from "./ssh/args";
 import { proxyOutput } from "./ssh/resolve";
 import type { DockerApiOutput } from "./swarm/docker-api/docker-api";
@@ -203,34 +203,46 @@ export class SwarmCluster extends pulumi.ComponentResource {
   private registerForStacks(
     name: string,
     settings: ClusterSettings,
-    { managers, firstManager }: Pools,
+    pools: Pools,
     swarm: Swarm,
     resources: ClusterResources,
   ): void {
     const { deletionProtection = false } = settings.args;
-    const constructed = [this.access, swarm.scheduled];
+    // Some of the cluster's resources are created in `apply` callbacks. All exist once these Outputs have resolved.
+    const allResourcesExist = [this.access, swarm.scheduled];
+
     registerCluster(this.access, this.sshHostKey, {
       resource: this,
-      dependencies: () => resources.dependencies(this, constructed),
-      protection: new DeletionProtection(name, this, deletionProtection, constructed),
+      dependencies: () => resources.dependencies(this, allResourcesExist),
+      protection: new DeletionProtection(name, this, deletionProtection, allResourcesExist),
       privateKey: this.sshPrivateKey,
       ports: settings.swarm.ports,
       openPorts: this.openPorts,
       sshFrom: settings.network.firewall.sshFrom,
-      site: {
-        region: settings.region,
-        tag: this.tag,
-        vpcId: this.vpcId,
-        vpcRange: this.vpcRange,
-        controlAddress: swarm.context.controlAddress,
-        firstManager: firstManager.name,
-        firstManagerId: firstManager.host.apply(({ dropletId }) => Number(dropletId)),
-        availabilities: managers.nodes.map(({ availability }) => availability),
-        maintenance: settings.rollout.maintenance,
-      },
+      infrastructure: infrastructureOf(this, settings, pools, swarm),
       generation: settings.swarm.generation,
     });
   }
+}
+
+/** Describes the network and the managers, for which an ingress creates its load balancer and its firewall. */
+function infrastructureOf(
+  cluster: SwarmCluster,
+  settings: ClusterSettings,
+  { managers, firstManager }: Pools,
+  swarm: Swarm,
+): ClusterInfrastructure {
+  return {
+    region: settings.region,
+    tag: cluster.tag,
+    vpcId: cluster.vpcId,
+    vpcRange: cluster.vpcRange,
+    controlAddress: swarm.context.controlAddress,
+    firstManager: firstManager.name,
+    firstManagerId: firstManager.host.apply(({ dropletId }) => Number(dropletId)),
+    availabilities: managers.nodes.map(({ availability }) => availability),
+    maintenance: settings.rollout.maintenance,
+  };
 }
 
 /** Creates the cluster's tag and firewall in network/network.ts, and its VPC and reserved IP if the arguments ask for them. */

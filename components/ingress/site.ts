@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { InvalidArgsError, raise } from "../common/errors";
-import { type ClusterSite, withProgramCluster } from "../ssh/access";
+import { type ClusterInfrastructure, withProgramCluster } from "../ssh/access";
 import type { SwarmIngressArgs } from "./args";
 
 const SITE_KEYS = [
@@ -15,13 +15,15 @@ const SITE_KEYS = [
   "firstManagerId",
   "availabilities",
   "maintenance",
-] as const satisfies readonly (keyof ClusterSite)[];
+] as const satisfies readonly (keyof ClusterInfrastructure)[];
 
 /**
  * The cluster properties that an ingress needs, each as a separate Output. One unknown value therefore does not make the
  * others unknown in a preview, and each resource depends only on the properties that it uses.
  */
-export type Site = { readonly [Key in keyof ClusterSite]: pulumi.Output<pulumi.Unwrap<ClusterSite[Key]>> };
+export type Site = {
+  readonly [Key in keyof ClusterInfrastructure]: pulumi.Output<pulumi.Unwrap<ClusterInfrastructure[Key]>>;
+};
 
 /**
  * Returns the cluster properties that an ingress needs (`SITE_KEYS`: region, tag, VPC and so on), each as an Output.
@@ -42,11 +44,11 @@ export function checkedSiteOf(
         { path: "cluster", reason: "must be the `access` output of a `SwarmCluster` in the same program" },
       ]);
     });
-  const keyAndOutput = (key: keyof ClusterSite) =>
+  const keyAndOutput = (key: keyof ClusterInfrastructure) =>
     [
       key,
       withProgramCluster<unknown>(access, cluster =>
-        cluster ? pulumi.output(cluster.site[key]) : failingOutput(),
+        cluster ? pulumi.output(cluster.infrastructure[key]) : failingOutput(),
       ),
     ] as const;
 

@@ -37,7 +37,7 @@ export interface BastionOutput {
 }
 
 /** The properties of a cluster that its ingress needs. */
-export interface ClusterSite {
+export interface ClusterInfrastructure {
   readonly region: pulumi.Input<string>;
   readonly tag: pulumi.Input<string>;
   readonly vpcId: pulumi.Input<string>;
@@ -64,7 +64,7 @@ export interface ProgramCluster {
   readonly openPorts: pulumi.Output<OpenPortsOutput>;
   /** The value of `firewall.sshFrom`. */
   readonly sshFrom: pulumi.Input<readonly string[]>;
-  readonly site: ClusterSite;
+  readonly infrastructure: ClusterInfrastructure;
   /** Extends the cluster's `deletionProtection` to a stack or an ingress. */
   readonly protection: { include(name: string, component: pulumi.Resource): void };
   /**

@@ -35,25 +35,28 @@ export function rejoinTriggers(
 }
 
 /**
- * Returns whether running nodes already have the desired `daemon` settings. Nodes created by version 0.2.0 got them at
- * their first boot, so upgrading this package must not update those nodes.
- *
- * @param firstManager - The name of the first manager. If no scripts were ever uploaded to that manager, version 0.2.0
- * created the cluster.
- * @param versionAndMaintenance - The Docker version and `maintenance` value that the program requests now, as one string.
+ * Returns whether the nodes already have the desired software, although no rollout has brought them their `daemon`
+ * settings. Version 0.2.0 wrote those settings at a node's first boot instead. Without this exception, upgrading the
+ * package would drain each node of such a cluster, only to write the same settings again.
  */
 export function gotDaemonSettingsAtBoot(
   last: LastSwarm,
   firstManager: string,
-  versionAndMaintenance: string,
+  desired: { readonly dockerVersion: string; readonly maintenance: string },
 ): boolean {
-  // The first saved setting has the form "VERSION MAINTENANCE". "any " means that neither was set.
+  // Versions up to 0.2.0 embedded their scripts in Commands. Later versions copy the scripts to each manager.
   const { join, copiedTo } = last.node(firstManager);
-  return (
-    join !== undefined &&
-    copiedTo === undefined &&
-    (last.savedSettings("rollout")?.[0] ?? "any ") === versionAndMaintenance
-  );
+  const isFromEarlyVersion = join !== undefined && copiedTo === undefined;
+
+  // Version 0.2.0 saved the other two settings as "DOCKER_VERSION MAINTENANCE", unless both had their defaults.
+  const [saved] = last.savedSettings("rollout") ?? [];
+  const { dockerVersion, maintenance } = desired;
+  const areOthersUnchanged =
+    saved === undefined
+      ? dockerVersion === "any" && maintenance === ""
+      : saved === `${dockerVersion} ${maintenance}`;
+
+  return isFromEarlyVersion && areOthersUnchanged;
 }
 
 /**

@@ -167,9 +167,10 @@ function formSwarm(context: SwarmContext, api: DockerApi, { software }: UpdatePl
   const initialised = initSwarm(context, software);
   const { clusterId } = initialised.bootstrapped;
 
-  // Step 3: `look_at_swarm` in shared/swarm.py reads the tokens from the engine, like `docker swarm join-token`. A new
-  // cluster gets them from the secret output of bootstrap.sh. An existing cluster asks its managers: see
-  // membership/survey.ts.
+  // Step 3: `join_token` in shared/tokens.py reads the tokens from the engine, like `docker swarm join-token`. In a new
+  // cluster, report-swarm.py prints them at the end of bootstrap.sh, and `parseReport` in membership/bootstrap.ts makes
+  // them secret. `storedTokens` only takes them from Pulumi's state. In an existing cluster, a join first asks the
+  // managers for the current tokens: see membership/survey.ts.
   const tokens = storedTokens(context, initialised);
 
   // Step 4: join.sh joins each further host as a worker, like `docker swarm join`.

@@ -5,8 +5,8 @@ import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 
 import { SwarmCluster, SwarmIngress, SwarmStack, type SwarmStackArgs } from "../../components";
-import { sharedEnvFileWarnings } from "../../components/program/shared-env-files";
 import { deferred } from "../../components/common/run";
+import { sharedEnvFileWarnings } from "../../components/program/shared-env-files";
 import * as ssh from "../../components/ssh/remote-program";
 import * as buildx from "../../components/stack/build/buildx";
 import * as contexts from "../../components/stack/context";

@@ -9,37 +9,57 @@ import { isInside } from "../../../components/stack/compose/translate/folders";
 import type { Draft } from "./draft/draft";
 import { say } from "./questions";
 
+/** A local file or folder that no image should contain. */
+interface Exclusion {
+  readonly file: string;
+  /** For a data folder: the files in that folder that must stay in the image. */
+  readonly kept?: readonly string[];
+}
+
 /**
  * Adds the project's folder, the compose files and the draft's excluded files to each build's
  * `.dockerignore`.
  */
 export function excludeFromBuilds(projectDir: string, draft: Draft): void {
+  const exclusions: Exclusion[] = [
+    ...draft.changes("exclude"),
+    ...unneededComposeFiles(draft).map(file => ({ file })),
+    { file: projectDir },
+  ];
+
+  for (const [ignoreFile, context] of contextsByIgnoreFile(draft))
+    for (const exclusion of exclusions)
+      if (isInside(exclusion.file, context)) appendIgnoreLines(ignoreFile, ignoreLines(exclusion, context));
+}
+
+/** Returns the context of each build, by the path of that build's `.dockerignore`. */
+function contextsByIgnoreFile(draft: Draft): Map<string, string> {
   // The image may also be built without the compose file.
   const defaultBuild = { context: draft.folder, dockerfile: { path: "Dockerfile" } };
   const builds = [
     ...Object.values(draft.view.compose.builds),
     ...(existsSync(path.join(defaultBuild.context, "Dockerfile")) ? [defaultBuild] : []),
   ];
-  const contexts = new Map(builds.map(build => [ignoreFileOf(build), build.context]));
+  return new Map(builds.map(build => [ignoreFileOf(build), build.context]));
+}
 
-  // Otherwise each edit of a compose file, such as more replicas, would build a new image.
-  const composeFiles = [
-    ...draft.view.compose.composeFiles,
-    ...draft.application.files.map(file => path.resolve(file)),
-  ].filter(file => !draft.view.services.some(({ stage }) => stage && mayBeNamedByBuild(file, stage)));
-  const unneeded = [...new Set(composeFiles), projectDir].map(file => ({ file, kept: undefined }));
+/**
+ * Returns the compose files that no Dockerfile refers to. If those files stayed in a build's context, each
+ * edit, such as more replicas, would build a new image.
+ */
+function unneededComposeFiles({ view, application }: Draft): string[] {
+  const files = new Set([...view.compose.composeFiles, ...application.files.map(file => path.resolve(file))]);
+  const stages = view.services.flatMap(({ stage }) => stage ?? []);
+  return [...files].filter(file => !stages.some(stage => mayBeNamedByBuild(file, stage)));
+}
 
-  // For a data folder, `kept` lists the files that must stay in the image. They become `!` exceptions.
-  for (const [ignoreFile, context] of contexts)
-    for (const { file, kept } of [...draft.changes("exclude"), ...unneeded]) {
-      if (!isInside(file, context)) continue;
-      const lineOf = (local: string) => lineFor(path.relative(context, local));
-      // The folder itself stays, because the Dockerfile may set its owner.
-      appendIgnoreLines(
-        ignoreFile,
-        kept ? [`${lineOf(file)}/*`, ...kept.map(local => `!${lineOf(local)}`)] : [lineOf(file)],
-      );
-    }
+/** Returns the lines of a `.dockerignore` that exclude a file from a build's context. */
+function ignoreLines({ file, kept }: Exclusion, context: string): string[] {
+  const lineOf = (local: string) => lineFor(path.relative(context, local));
+  if (!kept) return [lineOf(file)];
+
+  // A data folder itself stays, because the Dockerfile may set its owner.
+  return [`${lineOf(file)}/*`, ...kept.map(local => `!${lineOf(local)}`)];
 }
 
 /** Returns whether a build stage may refer to a file, by its name or through a wildcard in a `COPY`. */

@@ -11,6 +11,7 @@ deletion. A refusal in the Pulumi program would also prevent the deployment of t
 import json
 from collections.abc import Callable, Collection, Mapping
 from pathlib import Path
+from typing import Optional
 
 from model.labels import DELETE_LABEL, FORMER_LABEL
 from shared.progress import fail, retry
@@ -70,17 +71,26 @@ def record_former_members(
     update_former_members_label(who, changed)
 
 
-def refuse_unchecked(node: str, node_id: str, is_listed: bool = False) -> None:
-    """Fails if deleting a former member's droplet could lose data. Passes if the swarm has recorded the
-    removal as safe, or if `deleteData` names the droplet.
+def droplet_that_may_have_data(
+    labels: Mapping[str, str], node: str, node_id: str, is_listed: bool
+) -> Optional[str]:
+    """Returns the name of a node's droplet, or None if the swarm knows that the droplet has no data to lose.
 
-    node: the node's name.
-    is_listed: whether the swarm still lists `node_id`. Such a node is assumed safe if it has no record.
-    """
-    labels = labels_of(retry(node, look_at_swarm)["Spec"])
+    labels: the swarm's labels.
+    is_listed: whether the swarm still lists `node_id`. The node's own labels then show its data."""
+    entry: Optional[str] = json.loads(labels.get(FORMER_LABEL, "{}")).get(node_id)
+    if entry is not None:
+        return None if entry == SAFE else entry
     # A node with block volumes is replaced before its entry is written, so it goes by its node name.
-    droplet = json.loads(labels.get(FORMER_LABEL, "{}")).get(node_id, SAFE if is_listed else node)
-    if droplet == SAFE or droplet in json.loads(labels.get(DELETE_LABEL, "[]")):
+    return None if is_listed else node
+
+
+def refuse_unchecked(node: str, node_id: str, is_listed: bool = False) -> None:
+    """Fails if a former member's droplet may have data, unless `deleteData` allows its deletion."""
+    labels = labels_of(retry(node, look_at_swarm)["Spec"])
+    droplet = droplet_that_may_have_data(labels, node, node_id, is_listed)
+    allowed_droplets = json.loads(labels.get(DELETE_LABEL, "[]"))
+    if droplet is None or droplet in allowed_droplets:
         return
 
     fail(

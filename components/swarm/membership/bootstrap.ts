@@ -52,7 +52,8 @@ const RESTORE_SECONDS = 900;
  */
 export function initSwarm(context: SwarmContext, change?: SoftwareChange): Initialised {
   const { settings, args } = context;
-  const { on, about, host, others } = settings.generation > 0 ? recoverySite(context) : firstSite(context);
+  const { on, about, host, others } =
+    settings.generation > 0 ? recoveryTarget(context) : firstTarget(context);
 
   const command = context.run(
     {
@@ -78,13 +79,13 @@ export function initSwarm(context: SwarmContext, change?: SoftwareChange): Initi
 }
 
 /** Where bootstrap.sh runs. */
-interface Site extends Pick<Run, "on" | "about"> {
+interface Target extends Pick<Run, "on" | "about"> {
   readonly host: pulumi.Output<HostFacts>;
   /** The addresses at which an earlier swarm may still run, as bootstrap.sh expects them. */
   readonly others: pulumi.Input<string>;
 }
 
-function firstSite({ firstManager }: SwarmContext): Site {
+function firstTarget({ firstManager }: SwarmContext): Target {
   return { on: firstManager, about: firstManager.name, host: firstManager.host, others: "" };
 }
 
@@ -92,7 +93,7 @@ function firstSite({ firstManager }: SwarmContext): Site {
  * Returns the manager that recovers the swarm. Two swarms would conflict, so the script checks that the other managers
  * have stopped. If all managers are being replaced, only the control endpoint still leads to the old swarm.
  */
-function recoverySite(context: SwarmContext): Site {
+function recoveryTarget(context: SwarmContext): Target {
   const { managers, settings, controlAddress } = context;
   const position = recoveryPosition(context);
   const hosts = pulumi.all(managers.map(({ name, host }) => host.apply(facts => ({ name, facts }))));
@@ -114,8 +115,8 @@ function recoverySite(context: SwarmContext): Site {
 /** Returns the input of bootstrap.sh. Secret, if the swarm is restored from a backup. */
 function bootstrapInput(
   { settings, args }: SwarmContext,
-  host: Site["host"],
-  others: Site["others"],
+  host: Target["host"],
+  others: Target["others"],
   report: pulumi.Output<string>,
 ): pulumi.Output<string> {
   return pulumi
@@ -141,7 +142,7 @@ function bootstrapInput(
 /** Returns the input of report-swarm.py, which records in the swarm the rotations and the software that it begins with. */
 function reportInput(
   settings: SwarmSettings,
-  host: Site["host"],
+  host: Target["host"],
   change?: SoftwareChange,
 ): pulumi.Output<string> {
   return pulumi

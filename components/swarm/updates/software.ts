@@ -61,9 +61,9 @@ export function saveSoftwareChange(
   const isApplied = pulumi
     .output(wanted)
     .apply(
-      async software =>
+      async ({ DOCKER_VERSION: dockerVersion, MAINTENANCE: maintenance }) =>
         pools.length === 0 &&
-        gotDaemonSettingsAtBoot(await last, firstManager, softwareText({ ...software, DAEMON: "" })),
+        gotDaemonSettingsAtBoot(await last, firstManager, { dockerVersion, maintenance }),
     );
 
   return {

@@ -103,9 +103,7 @@ function tryReplacement(candidate: Candidate, draft: Draft): Candidate | undefin
 /** Applies an address replacement, unless an earlier replacement has already changed the value. */
 function replaceAddress(candidate: Candidate, draft: Draft): Draft {
   const [{ name, value }] = candidate.group;
-  const [group] = groupByNameAndValue(
-    settingsOf(draft).filter(setting => setting.name === name && setting.value === value),
-  );
+  const [group] = groupByNameAndValue(settingsWith(name, value, draft));
   return group ? apply(draft, suggestionOf({ ...candidate, group }, draft)) : draft;
 }
 
@@ -151,19 +149,23 @@ function developmentPortsOf({ service, target }: Route, draft: Draft): (number |
   return published.length > 0 ? published : [target];
 }
 
-/** Returns the suggestion to replace an address in every setting that has the candidate's name and value. */
+/** Returns the suggestion to replace the address `from` by `to` in a variable. */
 function suggestionOf({ group, from, to }: Candidate, draft: Draft): Suggestion {
-  const [{ name, value: old }] = group;
-  const currentSettings = settingsOf(draft).filter(setting => setting.name === name && setting.value === old);
+  const [{ name, value }] = group;
+  // All services that have this variable with this value get the new address. If no service has the variable,
+  // the user has typed a new name, and `group` lists the services that should get that variable.
+  const existing = settingsWith(name, value, draft);
+  const settings = existing.length > 0 ? existing : group;
 
   return {
     where: namesOf(servicesOf(group)),
     what: `${name} is the application's own address`,
     fix: `Use ${to} in ${name}`,
-    ...combine(
-      (currentSettings.length > 0 ? currentSettings : group).map(setting =>
-        replacePart(setting, from, to, draft),
-      ),
-    ),
+    ...combine(settings.map(setting => replacePart(setting, from, to, draft))),
   };
+}
+
+/** Returns each service's setting of a variable, if that setting has this value. */
+function settingsWith(name: string, value: string, draft: Draft): Setting[] {
+  return settingsOf(draft).filter(setting => setting.name === name && setting.value === value);
 }

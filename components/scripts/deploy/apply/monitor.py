@@ -27,6 +27,7 @@ SHORTEST_PAUSE, LONGEST_PAUSE, PAUSE_FACTOR = 0.1, 1.0, 4
 BEGIN_SECONDS = 2
 # A worker that exits sooner has not begun to work.
 IMMEDIATE_SECONDS = 1.5
+# The start time that the monitor records for the tasks of healthy services when the deployment begins.
 SINCE_BEFORE = float("-inf")
 
 
@@ -298,7 +299,7 @@ class Monitor:
             time.monotonic() < watched.not_before
             or service.spec != watched.spec
             or bool(ids & watched.plan.misplaced)
-            or (is_updating and any(self.running_since.get(task_id) == SINCE_BEFORE for task_id in ids))
+            or (is_updating and any(map(self.ran_before_deployment, ids)))
         )
 
     def is_steady(self, service: Service, task: Task, lifecycle: Lifecycle) -> bool:
@@ -306,22 +307,36 @@ class Monitor:
         `update_config.monitor`, but at least for the 5 seconds that the docker CLI waits to verify a task."""
         if not service.is_serving(task, lifecycle):
             return False
-        seconds = max(STEADY_SECONDS, service.spec.monitor_seconds, self.seconds_to_outlive(service, task))
+        seconds = max(
+            STEADY_SECONDS, service.spec.monitor_seconds, self.seconds_to_rule_out_crash(service, task)
+        )
         return task.state is State.COMPLETE or time.monotonic() - self.running_since[task.id] >= seconds
 
-    def seconds_to_outlive(self, service: Service, task: Task) -> float:
-        """Returns how long a task must run to show that it does not crash like its predecessor. The
-        predecessor may only have lacked a dependency."""
+    def seconds_to_rule_out_crash(self, service: Service, task: Task) -> float:
+        """Returns how long a task must run if it replaces a task that has crashed: a multiple of the crashed
+        task's lifetime. The new task may well survive, if the crash came from a dependency that was not
+        ready. Returns 0 if there is no crash to rule out."""
         watched = self.watched.get(service.name)
-        last = service.exited_predecessor(task)
-        if not (watched and last and (last.has_failed or service.spec.has_clients)):
+        previous = service.exited_predecessor(task)
+        if not watched or not previous:
             return 0
-        if last.id in watched.exits and self.running_since.get(last.id) != SINCE_BEFORE:
-            return OUTLIVE_FACTOR * self.lifetimes.get(last.id, 0)
+        # A server that exits with status 0 has crashed too.
+        if not previous.has_failed and not service.spec.has_clients:
+            return 0
 
-        # It was started before this deployment.
-        lifetime = last.state_since - last.created_at
-        return min(OUTLIVE_FACTOR * lifetime, RECOVERY_SECONDS) if watched.plan.is_unverified else 0
+        if previous.id in watched.exits and not self.ran_before_deployment(previous.id):
+            return OUTLIVE_FACTOR * self.lifetimes.get(previous.id, 0)
+
+        # The crashed task is from an earlier deployment. It counts only if that deployment has ended before
+        # it could confirm the service as healthy.
+        if not watched.plan.is_unverified:
+            return 0
+        lifetime = previous.state_since - previous.created_at
+        return min(OUTLIVE_FACTOR * lifetime, RECOVERY_SECONDS)
+
+    def ran_before_deployment(self, task_id: str) -> bool:
+        """Returns whether a task was running, in a healthy service, when the deployment began."""
+        return self.running_since.get(task_id) == SINCE_BEFORE
 
     def replacement_stable_seconds(self, name: str) -> float:
         """Returns how long the replacement of a service's crashed task must run to count as stable. Returns 0
@@ -330,7 +345,7 @@ class Monitor:
         lifecycle = self.watched[name].lifecycle
         young = (task for task in service.replicas if task.is_running)
         young = (task for task in young if not self.is_steady(service, task, lifecycle))
-        return max((self.seconds_to_outlive(service, task) for task in young), default=0)
+        return max((self.seconds_to_rule_out_crash(service, task) for task in young), default=0)
 
     def stopping(self, tasks: Iterable[Task]) -> Sequence[Task]:
         """Returns the tasks that the swarm is shutting down, and that still run on a reachable node."""

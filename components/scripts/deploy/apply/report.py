@@ -2,7 +2,7 @@
 
 import time
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, field, replace
 from typing import Optional
 
 from checks.tasks import IF_ON_PURPOSE
@@ -200,29 +200,40 @@ def logs_of_failure(console: Console, monitor: Monitor, name: str, task: Task) -
     ]
 
 
-def remark_if_slow(monitor: Monitor, name: str) -> str:
-    """Returns why a service is slow to become healthy, in parentheses for the progress message. Returns an
-    empty string if there is nothing to explain."""
+@dataclass(frozen=True)
+class Delay:
+    """Why a service is slow to become healthy."""
+
+    reason: str
+    # The duration that completes the reason, if it has one. It varies, and does not make this another delay.
+    seconds: float = field(default=0, compare=False)
+
+    def __str__(self) -> str:
+        return f"{self.reason} for {self.seconds:.0f} s" if self.seconds else self.reason
+
+
+def delay_of(monitor: Monitor, name: str) -> Optional[Delay]:
+    """Returns why a service is slow to become healthy, or None if there is nothing to explain."""
     if name in monitor.watched and monitor.watched[name].is_initializing:
-        return f" ({INITIALIZING})"
+        return Delay(INITIALIZING)
 
     problem = monitor.port_problem(name)
     if name in monitor.ports.other_ports and not problem:
-        return f" ({monitor.ports.other_ports[name]})"
+        return Delay(monitor.ports.other_ports[name])
     if problem and (problem.socket or time.monotonic() - problem.since > SLOW_SECONDS):
         is_routed = urls_of(monitor.watched[name].spec)
         label = "" if is_routed else f'; if that is intended, give it the label `{LISTENS_LABEL}: "false"`'
-        return f" ({describe(problem)}{label})"
+        return Delay(describe(problem) + label)
     if (
         name in monitor.watched.keys() & monitor.services.keys()
         and (seconds := monitor.replacement_stable_seconds(name)) > STEADY_SECONDS
     ):
-        return f" (a task has exited, so its replacement must run for {seconds:.0f} s)"
+        return Delay("a task has exited, so its replacement must run", seconds)
 
     for task in monitor.services[name].waiting_tasks if name in monitor.services else []:
         if task.state in STATE_DESCRIPTIONS and monitor.swarm.now - task.state_since > SLOW_SECONDS:
-            return f" ({describe_task_state(task, monitor.services[name].spec.has_health_check)})"
-    return ""
+            return Delay(describe_task_state(task, monitor.services[name].spec.has_health_check))
+    return None
 
 
 def describe_task_state(task: Task, has_health_check: bool) -> str:

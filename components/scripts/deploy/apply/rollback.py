@@ -97,7 +97,7 @@ class Rollback:
         self.predecessors = {
             name: old
             for name in sorted(services.keys() - one_offs)
-            if (old := self.previous_spec_on_same_data(name))
+            if (old := self.spec_before_upgrade(name))
         }
         working_upgrades = {name for name in self.predecessors if not self.has_failed_itself(name)}
         databases = {
@@ -356,27 +356,34 @@ class Rollback:
             )
             yield f"{name} ran {times}{outcome}. A rollback does not undo its changes."
 
-    def previous_spec_on_same_data(self, name: str) -> Optional[ServiceSpec]:
-        """Returns the previous spec that used a service's data, if the service has since started on that data
-        with a different image. After a rename, that spec has another name."""
+    def spec_before_upgrade(self, name: str) -> Optional[ServiceSpec]:
+        """Returns the old spec of a service that may have upgraded its files, because a different image has
+        started on them. Returns None for any other service."""
+        if name not in self.plan.services or not self.has_new_version_started(name):
+            return None
+
+        image = self.deployment_monitor.services[name].spec.template.image
+        old_specs = self.old_specs_with_same_files(name)
+        return next((old for old in old_specs if not is_same_image(old.template.image, image)), None)
+
+    def has_new_version_started(self, name: str) -> bool:
+        """Returns whether a task of a service's new version has had a container, even if it has exited."""
         service = self.deployment_monitor.services[name]
         watched = self.deployment_monitor.watched.get(name)
         tasks = (*service.tasks, *(watched.exits.values() if watched else ()))
-        has_new_version_started = any(task.has_container and service.is_current(task) for task in tasks)
-        if name not in self.plan.services or not has_new_version_started:
-            return None
+        return any(task.has_container and service.is_current(task) for task in tasks)
 
-        # A service without a previous spec may be the renamed form of a service that the plan removes.
-        names = [name] if name in self.fallback else self.plan.removals
-        earlier = (
-            self.fallback[old_name]
-            for old_name in names
-            if old_name in self.fallback and old_name in self.deployment_monitor.services
-        )
-        is_declared_database = name in self.fallback and service.spec.declared_role == "database"
-        writers = (old for old in earlier if is_declared_database or old.persistent & service.spec.persistent)
-        image = service.spec.template.image
-        return next((old for old in writers if not is_same_image(old.template.image, image)), None)
+    def old_specs_with_same_files(self, name: str) -> list[ServiceSpec]:
+        """Returns the specs that had a service's persistent files before the deployment."""
+        services = self.deployment_monitor.services
+        spec = services[name].spec
+        if name in self.fallback:
+            old = self.fallback[name]
+            return [old] if spec.declared_role == "database" or old.persistent & spec.persistent else []
+
+        # A new service may be a service that the plan removes, under a new name.
+        removed = [self.fallback[other] for other in self.plan.removals if other in self.fallback]
+        return [old for old in removed if old.name in services and old.persistent & spec.persistent]
 
     def is_new_database(self, name: str) -> bool:
         """Returns whether a service is a new, running database that uses no volume or port of an old

@@ -1,6 +1,5 @@
 """Sends the services of a plan to the swarm, each as soon as the services that it depends on are ready."""
 
-import re
 from collections.abc import Callable, Sequence
 
 from client.inspect import poll_stack
@@ -9,7 +8,7 @@ from deploy.apply.client import StackClient
 from deploy.apply.failures import FailureDetector, Reason, ServiceFailure
 from deploy.apply.handover import free_volumes_and_ports
 from deploy.apply.monitor import Health, Monitor
-from deploy.apply.report import remark_if_slow
+from deploy.apply.report import Delay, delay_of
 from deploy.plan.operations import Action, Condition, Plan, Role, ServicePlan
 from deploy.plan.pre_start import begun_hook_entry
 from model.health import NO_NODE_SECONDS
@@ -37,9 +36,10 @@ class Stages:
         self.unsent = dict(plan.services)
         # The one-offs of earlier deployments that have not exited yet.
         self.running_one_offs = dict(plan.running_one_offs)
-        # What the progress has said: each list of awaited services, and each service's remarks.
-        self.announced_lists: set[tuple[str, ...]] = set()
-        self.announced_remarks: set[tuple[str, str]] = set()
+        # All that `print_wait` has printed. Its last line alone would not do: a crashing service has a delay,
+        # then none, and then the same delay again.
+        self.printed_lists: set[tuple[str, ...]] = set()
+        self.printed_delays: set[tuple[str, Delay]] = set()
 
     def run(self) -> list[ServiceFailure]:
         """Deploys each stage, and waits until all services are healthy. Returns the failures as soon as a
@@ -76,19 +76,20 @@ class Stages:
                 ]
             if failures:
                 return failures
-            self.announce(sorted({*pending, *one_offs}))
+            self.print_wait(sorted({*pending, *one_offs}))
             self.monitor.pause_and_poll()
 
-    def announce(self, names: Sequence[str]) -> None:
-        """Prints which services the deployment waits for, if the list or a remark is new. A crashing
-        service gains and loses its remark with each task, and a remark's seconds vary."""
-        remarks = {name: remark_if_slow(self.monitor, name) for name in names}
-        kinds = {(name, re.sub(r"\d+ s\b", "", remark)) for name, remark in remarks.items() if remark}
-        if tuple(names) not in self.announced_lists or not kinds <= self.announced_remarks:
-            self.client.console.say(f"waits for {', '.join(name + remarks[name] for name in names)}")
+    def print_wait(self, names: Sequence[str]) -> None:
+        """Prints a line such as "waits for db (it is initializing), web". Prints nothing if this list of
+        services and each of their delays have been printed before."""
+        delays = {name: delay for name in names if (delay := delay_of(self.monitor, name))}
+        if tuple(names) in self.printed_lists and self.printed_delays.issuperset(delays.items()):
+            return
 
-        self.announced_lists.add(tuple(names))
-        self.announced_remarks |= kinds
+        items = (f"{name} ({delays[name]})" if name in delays else name for name in names)
+        self.client.console.say(f"waits for {', '.join(items)}")
+        self.printed_lists.add(tuple(names))
+        self.printed_delays.update(delays.items())
 
     def is_pending(self, name: str) -> bool:
         """Returns whether the deployment must still wait for a service. It does not wait for a service that

@@ -9,13 +9,18 @@ from release.record import ReleaseRecord
 
 
 def partial_services(kept: Sequence[ServiceSpec], live: ReleaseRecord) -> list[str]:
-    """Returns the application services among `kept`, the services that a rollback leaves on their new
-    versions. A service without a URL does not count if it was kept only because it shares a database's
-    image."""
+    """Returns the services that make a rollback partial, because they may run the application's code and
+    still keep their new versions.
+
+    kept: all services that the rollback leaves on their new versions."""
     databases = [spec for spec in kept if may_be_database_in_release(spec, live.services[spec.name])]
-    return sorted(
-        spec.name
-        for spec in kept
-        if may_be_application(spec, live)
-        if spec in databases or has_url(spec, live) or not databases_sharing_image(spec, databases)
-    )
+    applications = [spec for spec in kept if may_be_application(spec, live)]
+    return sorted(spec.name for spec in applications if not is_database_tool(spec, databases, live))
+
+
+def is_database_tool(spec: ServiceSpec, databases: Sequence[ServiceSpec], live: ReleaseRecord) -> bool:
+    """Returns whether a service only runs a database's image, as a service that dumps the database does. A
+    service with a URL is never such a tool."""
+    if spec in databases or has_url(spec, live):
+        return False
+    return bool(databases_sharing_image(spec, databases))
