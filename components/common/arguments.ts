@@ -50,6 +50,10 @@ class InputReading extends Reading {
     super((path, reason) => reader.addError(path, reason), ignore);
   }
 
+  protected override reportMissing(path: string, reason: string): void {
+    this.reader.addMissing(path, reason);
+  }
+
   /** Normalizes one value. For an Output, validation errors are thrown later, when the Output resolves. */
   protected override value(given: unknown, argument: Argument, path: string): unknown {
     if (!isUnresolved(given)) return super.value(given, argument, path);

@@ -21,6 +21,11 @@ export class Reader {
     this.errors.push({ path, reason });
   }
 
+  /** Records that a required argument is missing. */
+  public addMissing(path: string, reason: string): void {
+    this.addError(path, reason);
+  }
+
   /**
    * Returns the argument at `path` exactly as it is written in the config file, such as `012`. Only returns a value if
    * YAML may have converted that text to a number, boolean or date.

@@ -59,9 +59,13 @@ export class Reading {
       const hint = table[key]?.required;
       if (hint === undefined) continue;
       this.isValid = false;
-      if (!misspelt.has(key)) this.report(childPath(path, key), `is missing; ${hint}`);
+      if (!misspelt.has(key)) this.reportMissing(childPath(path, key), `is missing; ${hint}`);
     }
     return Object.fromEntries(normalized.filter(([, value]) => value !== undefined));
+  }
+
+  protected reportMissing(path: string, reason: string): void {
+    this.report(path, reason);
   }
 
   /** Normalizes one value, which must not be missing. */

@@ -63,13 +63,8 @@ class ConfigReader extends Reader {
     return saved?.isString ? undefined : saved?.text;
   }
 
-  /**
-   * Adds a validation error for the key at `path`. If the key is missing, appends the command that sets the key.
-   */
-  public override addError(path: string, reason: string): void {
-    const advice = reason.startsWith("is missing")
-      ? `: \`pulumi config set --path '${path}' VALUE\`, or in Pulumi.STACK.yaml`
-      : "";
-    super.addError(path, `${reason}${advice}`);
+  /** Records that a required key is missing, with the command that sets the key. */
+  public override addMissing(path: string, reason: string): void {
+    this.addError(path, `${reason}: \`pulumi config set --path '${path}' VALUE\`, or in Pulumi.STACK.yaml`);
   }
 }
