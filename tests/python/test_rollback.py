@@ -279,6 +279,7 @@ def test_the_command_deploys_the_old_version_only_after_a_yes(monkeypatch, answe
     swarm = replace(shop.swarm, external_contents={"configs": {}})
     stack = Mock(swarm=swarm, facts=Facts(), history=shop.history, request=request({}))
     stack.lock().inherited = None
+    stack.begin_changes.return_value = stack
     monkeypatch.setattr(command, "reply", Mock())
     monkeypatch.setattr(command, "read_releases", lambda *_: shop.history)
     monkeypatch.setattr(command, "inspect_stack", lambda _: stack)
