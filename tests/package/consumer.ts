@@ -71,7 +71,7 @@ export async function runGraph(
 ): Promise<Graph> {
   for (const file of ["package/run-graph", "unit/mock-cloud", "unit/unwrap"]) {
     const source = await readFile(path.join(ROOT, "tests", `${file}.ts`), "utf8");
-    const { outputText } = ts.transpileModule(source.replace("../../components/", "digitalocean-swarm/"), {
+    const { outputText } = ts.transpileModule(source.replaceAll("../../components/", "digitalocean-swarm/"), {
       compilerOptions: { module: ts.ModuleKind.Node16, target: ts.ScriptTarget.ES2022 },
     });
     await mkdir(path.join(into, path.dirname(file)), { recursive: true });
