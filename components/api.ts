@@ -35,6 +35,7 @@ export type { HostFacts, NodeOutput, SwarmNode } from "./nodes/node";
 export type { SwarmArgs, SwarmHosts, SwarmSsh } from "./swarm/args";
 export type {
   BackupOptions,
+  BucketOptions,
   RestoreOptions,
   VolumeBackupOptions,
   VolumeSnapshotOptions,

@@ -24,7 +24,7 @@ import { POOL, SOFTWARE, WORKERS } from "../nodes/table";
 import { SSH } from "../ssh/table";
 import type { AlertOptions } from "../swarm/alerts";
 import type { VolumeBackupOptions, VolumeSnapshotOptions } from "../swarm/backup/args";
-import { SWARM } from "../swarm/table";
+import { BUCKET, SWARM } from "../swarm/table";
 import type { ImageCleanupOptions, LogRetentionOptions, RolloutOptions, SwarmClusterArgs } from "./args";
 
 /** A CIDR range. A single address is normalized to a /32 or /128 range. */
@@ -78,15 +78,9 @@ export const CLUSTER = {
   deletionProtection: plain(boolean),
   alerts: keys({ url: required(string, "see docs/alerts.md") } satisfies Keys<AlertOptions>),
   volumeBackups: keys({
-    ...all(
-      required(string, "see docs/backups.md"),
-      "endpoint",
-      "bucket",
-      "accessKeyId",
-      "secretAccessKey",
-      "password",
-    ),
-    ...all(string, "region", "prefix", "schedule", "takeOver"),
+    ...BUCKET,
+    password: required(string, "see docs/backups.md"),
+    ...all(string, "schedule", "takeOver"),
     ...all(plain(number), "keepDays", "maxPauseSeconds"),
   } satisfies Keys<VolumeBackupOptions>),
   volumeSnapshots: keys({

@@ -13,8 +13,14 @@ import {
 } from "../common/kinds";
 import { PROXY } from "../ssh/table";
 import type { SwarmArgs, SwarmSsh } from "./args";
-import type { BackupOptions, RestoreOptions } from "./backup/args";
+import type { BackupOptions, BucketOptions, RestoreOptions } from "./backup/args";
 import { ListenAddress, NodeAddress, type SwarmOptions, type Timeouts } from "./options";
+
+/** The keys that `backup` and `volumeBackups` have in common. */
+export const BUCKET = {
+  ...all(required(string, "see docs/backups.md"), "endpoint", "bucket", "accessKeyId", "secretAccessKey"),
+  ...all(string, "region", "prefix"),
+} satisfies Keys<BucketOptions>;
 
 /** The validation schema for the arguments of a `Swarm`. */
 export const SWARM = {
@@ -36,15 +42,9 @@ export const SWARM = {
     reconcile: plain(string),
   } satisfies Keys<SwarmOptions>),
   backup: keys({
-    ...all(
-      required(string, "see docs/backups.md"),
-      "endpoint",
-      "bucket",
-      "accessKeyId",
-      "secretAccessKey",
-      "recipient",
-    ),
-    ...all(string, "region", "prefix", "schedule"),
+    ...BUCKET,
+    recipient: required(string, "see docs/backups.md"),
+    schedule: string,
     restore: keys({
       identity: required(string, "set the secret key that belongs to `recipient`"),
       object: string,

@@ -15,12 +15,10 @@ export interface RestoreOptions {
 }
 
 /**
- * Backups of the swarm's state: its services, networks, secrets and configs, but not the data in volumes. For each backup, one
- * manager copies the state, encrypts it and uploads it to storage with an S3 API. Old backups are not deleted: use the bucket's
- * lifecycle rules for that.
+ * The bucket that backups are stored in, and the access key for that bucket.
  * @change applied
  */
-export interface BackupOptions {
+export interface BucketOptions {
   /** Address of the storage's S3 API, such as `https://fra1.digitaloceanspaces.com`. It must support https. */
   readonly endpoint: pulumi.Input<string>;
   /** Name of the storage's region, for which requests are signed. @default the region in a known provider's `endpoint`, or else us-east-1 */
@@ -29,13 +27,20 @@ export interface BackupOptions {
   readonly bucket: pulumi.Input<string>;
   /** Prefix of the backups' keys in the bucket. Each cluster needs its own. @default "PROJECT/STACK/NAME" */
   readonly prefix?: pulumi.Input<string>;
-  /**
-   * The ID of the storage's access key. The key needs write permission for backups, and also list and read permission for a
-   * restore.
-   */
+  /** The ID of the storage's access key. */
   readonly accessKeyId: pulumi.Input<string>;
-  /** Secret key that belongs to `accessKeyId`. Secret. On the managers, only root can read it. */
+  /** Secret key that belongs to `accessKeyId`. Secret. */
   readonly secretAccessKey: pulumi.Input<string>;
+}
+
+/**
+ * Backups of the swarm's state: its services, networks, secrets and configs, but not the data in volumes. For each backup, one
+ * manager copies the state, encrypts it and uploads it to storage with an S3 API. Old backups are not deleted: use the bucket's
+ * lifecycle rules for that. The access key needs write permission, and also list and read permission for a restore. On the
+ * managers, only root can read that key.
+ * @change applied
+ */
+export interface BackupOptions extends BucketOptions {
   /**
    * The age public key (https://age-encryption.org) that backups are encrypted to, `age1...`. Anyone who has its secret key can
    * read the backups.
@@ -78,21 +83,11 @@ export interface VolumeSnapshotOptions {
 /**
  * Scheduled backups of all volumes and host paths that count as data, taken with restic on every node. Their writers are
  * paused for a local copy, which is then uploaded. The backups stay in the bucket if you remove this argument or the cluster.
+ * The bucket must not expire objects, and must not be the bucket of `backup`. The access key must list, read, write and delete
+ * the bucket's objects. Root on every node can read that key.
  * @change applied
  */
-export interface VolumeBackupOptions {
-  /** Address of the storage's S3 API, such as `https://fra1.digitaloceanspaces.com`. It must support https. */
-  readonly endpoint: pulumi.Input<string>;
-  /** Name of the storage's region, for which requests are signed. @default the region in a known provider's `endpoint`, or else us-east-1 */
-  readonly region?: pulumi.Input<string>;
-  /** Name of a private bucket, which must exist already. It must not expire objects, and must not be the bucket of `backup`. */
-  readonly bucket: pulumi.Input<string>;
-  /** Prefix of the backups' keys in the bucket. Each cluster needs its own. @default "PROJECT/STACK/NAME" */
-  readonly prefix?: pulumi.Input<string>;
-  /** The ID of an access key that may list, read, write and delete the bucket's objects. */
-  readonly accessKeyId: pulumi.Input<string>;
-  /** Secret key that belongs to `accessKeyId`. Secret. Root on every node can read it. */
-  readonly secretAccessKey: pulumi.Input<string>;
+export interface VolumeBackupOptions extends BucketOptions {
   /** The password that encrypts the backups. Secret. Store it outside the cluster too. A new password needs a new `prefix`. */
   readonly password: pulumi.Input<string>;
   /** When to take backups, as a cron expression or in systemd's `OnCalendar` format, by the nodes' clocks. @default "daily" */

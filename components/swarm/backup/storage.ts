@@ -2,12 +2,12 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { Reader, Report } from "../../common/reader";
-import type { BackupOptions } from "./args";
+import type { BackupOptions, BucketOptions } from "./args";
 import { DEFAULT_REGION, readEndpoint } from "./endpoint";
 import { defaultPrefix } from "./prefix";
 import { readSchedule } from "./schedule";
 
-type StorageOptions = Omit<BackupOptions, "recipient" | "restore">;
+type StorageOptions = BucketOptions & Pick<BackupOptions, "schedule">;
 
 /** Matches S3 object keys that need no quoting or escaping. */
 export const KEY = /^[\w.-]+(\/[\w.-]+)*$/;
