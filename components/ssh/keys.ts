@@ -3,8 +3,6 @@ import { createRequire } from "node:module";
 import type * as Sshpk from "sshpk";
 
 import type { ValidationError } from "../common/errors";
-import { isPlain, type Reader } from "../common/reader";
-import type { SshOptions } from "./args";
 
 /** The SSH login keys whose values are available. Keys that are unresolved Outputs are omitted. */
 export interface KnownKeys {
@@ -63,22 +61,6 @@ export function keyErrors({ publicKey, privateKey, existingKey }: KnownKeys): Va
   )
     errors.push({ path: "ssh.existingKey", reason: KEY_MISMATCH });
   return errors;
-}
-
-/** Checks that the SSH key arguments are set in a valid combination, and validates each key that is not an Output. */
-export function checkSsh(reader: Reader, ssh: SshOptions = {}): void {
-  const { publicKey, privateKey, existingKey } = ssh;
-  const publicKeyCount = [publicKey, existingKey].filter(key => key !== undefined).length;
-  if (publicKeyCount !== (privateKey === undefined ? 0 : 1))
-    reader.addError(
-      "ssh",
-      "needs `privateKey` with `publicKey`, or `privateKey` with `existingKey`, or none of these arguments if you want a generated key pair",
-    );
-
-  const plainKeys = Object.entries({ publicKey, privateKey, existingKey }).filter(
-    ([, key]) => key !== undefined && isPlain(key),
-  );
-  reader.errors.push(...keyErrors(Object.fromEntries(plainKeys)));
 }
 
 /**

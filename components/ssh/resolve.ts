@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import { integer, type Reader, type Report } from "../common/reader";
+import { integer, isPlain, type Reader, type Report } from "../common/reader";
 import { DOCKER_API_PORT, GOSSIP_PORT } from "../network/ports";
 import type { SshOptions, SshProxyOptions, SshProxyOutput } from "./args";
-import { privateKeyError, publicKeyError } from "./keys";
+import { keyErrors, privateKeyError, publicKeyError } from "./keys";
 
 /** The settings for SSH, without the key. */
 export interface SshSettings {
@@ -19,6 +19,22 @@ export interface ProxySettings extends SshProxyOptions {
 }
 
 const PORTS = [1, 65535] as const;
+
+/** Checks that the SSH key arguments are set in a valid combination, and validates each key that is not an Output. */
+export function checkSsh(reader: Reader, ssh: SshOptions = {}): void {
+  const { publicKey, privateKey, existingKey } = ssh;
+  const publicKeyCount = [publicKey, existingKey].filter(key => key !== undefined).length;
+  if (publicKeyCount !== (privateKey === undefined ? 0 : 1))
+    reader.addError(
+      "ssh",
+      "needs `privateKey` with `publicKey`, or `privateKey` with `existingKey`, or none of these arguments if you want a generated key pair",
+    );
+
+  const plainKeys = Object.entries({ publicKey, privateKey, existingKey }).filter(
+    ([, key]) => key !== undefined && isPlain(key),
+  );
+  reader.errors.push(...keyErrors(Object.fromEntries(plainKeys)));
+}
 
 /** Reads the settings for SSH. `checkSsh` checks the keys. */
 export function resolveSsh(
