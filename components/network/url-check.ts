@@ -9,9 +9,17 @@ import { checkServerIdentity, TLSSocket } from "node:tls";
 
 import { lookUp } from "./name-lookup";
 import { urlAt } from "./ports";
-import { type Exchange, exchange, NO_PAGE, type Page, sample, SHORT_MS, type Visit } from "./visit";
+import {
+  type Exchange,
+  exchange,
+  NO_PAGE,
+  type Page,
+  REQUEST_MS,
+  sample,
+  SHORT_MS,
+  type Visit,
+} from "./visit";
 
-const TIMEOUT_MS = 15_000;
 const DAY_MS = 86_400_000;
 /**
  * A certificate that expires in fewer days than this is reported as a problem. DigitalOcean and Traefik renew
@@ -140,7 +148,7 @@ export async function checkPort(
   let { isHttp } = route;
 
   const send = (path: string, headers: OutgoingHttpHeaders) => {
-    const signal = AbortSignal.timeout(isHttp ? TIMEOUT_MS : SHORT_MS);
+    const signal = AbortSignal.timeout(isHttp ? REQUEST_MS : SHORT_MS);
     // Browsers accept headers that Node.js refuses by default, such as those of a CGI script that ends its lines with LF.
     const options = {
       path,
@@ -217,7 +225,7 @@ function httpsGet(
     rejectUnauthorized: false,
     agent: false,
   };
-  const signal = AbortSignal.timeout(TIMEOUT_MS);
+  const signal = AbortSignal.timeout(REQUEST_MS);
   return exchange(request(`https://${address}${path}`, { ...options, signal }), ({ socket }) => {
     assert.ok(socket instanceof TLSSocket);
     const certificate = socket.getPeerCertificate();
@@ -231,7 +239,7 @@ function httpsGet(
 
 function reasonOf(error: unknown): string {
   const { name, code, message } = error as NodeJS.ErrnoException;
-  return name === "AbortError" ? `no response within ${TIMEOUT_MS / 1000} s` : (code ?? message);
+  return name === "AbortError" ? `no response within ${REQUEST_MS / 1000} s` : (code ?? message);
 }
 
 /**

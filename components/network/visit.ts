@@ -5,6 +5,8 @@ const REDIRECT_STATUSES = [301, 302, 303, 307, 308];
 const MAX_REDIRECTS = 20;
 /** What an application responds if it has lost a page, or does not know its host name. */
 export const NO_PAGE = [400, 403, 404];
+/** How long a page may take. tests/url-limits.json keeps both time limits equal to those of visit.py. */
+export const REQUEST_MS = 20_000;
 /** No further sample begins after this long. A port that is not known to speak HTTP gets no longer to respond. */
 export const SHORT_MS = 5000;
 

@@ -153,6 +153,22 @@ test("if another service responds, the advice begins with the tasks", async () =
   expect(status.problems[0]?.todo).toMatch(/shop_web has a task.*If shop_web has a task, narrow/);
 });
 
+test("the time limits are those of the alerts", async () => {
+  const limits = JSON.parse(readFileSync(path.join(__dirname, "../url-limits.json"), "utf8")) as object;
+  const timeout = jest.spyOn(AbortSignal, "timeout").mockImplementation(() => AbortSignal.abort());
+  const secondsOf = async (check: Promise<unknown>) => {
+    await check;
+    return Number(timeout.mock.lastCall?.[0]) / 1000;
+  };
+  const port = { port: (server.address() as AddressInfo).port, service: "shop_web" };
+
+  const requestSeconds = await secondsOf(checkUrl(ROUTE, address()));
+  const portSeconds = await secondsOf(checkPort({ ...port, isHttp: true }, "127.0.0.1"));
+  const shortSeconds = await secondsOf(checkPort({ ...port, isHttp: false }, "127.0.0.1"));
+  timeout.mockRestore();
+  expect([{ requestSeconds, shortSeconds }, portSeconds]).toEqual([limits, requestSeconds]);
+});
+
 /** tests/python/test_urls.py gives the same cases to the alerts, for which a warning is no problem. */
 const CASES = JSON.parse(readFileSync(path.join(__dirname, "../url-cases.json"), "utf8")) as ({
   name: string;

@@ -11,7 +11,7 @@ from threading import Thread
 import pytest
 
 from alerts.problems import advance, alerted, failing_urls
-from checks import urls
+from checks import urls, visit
 from checks.proxy import Proxy
 from model.ports import PortRoute
 from model.spec import ServiceSpec
@@ -19,6 +19,12 @@ from model.swarm import Swarm
 from model.traefik import Route
 
 CASES = json.loads((Path(__file__).parents[1] / "url-cases.json").read_text())
+LIMITS = json.loads((Path(__file__).parents[1] / "url-limits.json").read_text())
+
+
+def test_the_time_limits_are_those_of_status():
+    assert LIMITS["requestSeconds"] == visit.REQUEST_SECONDS
+    assert LIMITS["shortSeconds"] == visit.SHORT_SECONDS
 
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case["name"])

@@ -15,6 +15,7 @@ MOST_REDIRECTS = 20
 # What an application responds if it has lost a page, or does not know its host name.
 NO_PAGE = (400, 403, 404)
 NO_RESPONSE = 0
+# tests/url-limits.json keeps both time limits equal to those of `status`.
 REQUEST_SECONDS = 20
 # No further sample begins after this long. A port that is not known to speak HTTP gets no longer to respond.
 SHORT_SECONDS = 5
