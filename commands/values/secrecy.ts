@@ -3,8 +3,11 @@ import { isHostName } from "../../components/network/ingress";
 import { isOptional } from "../../components/stack/compose/load/variables";
 
 export const ADDRESS_VARIABLE = /HOST|UR[LI]|DSN|ORIGIN|DOMAIN|SERVER|ENDPOINT/i;
-/** Bundlers read these variables during the build. */
-export const BUILD_VARIABLE = /^((NEXT_|NUXT_)?PUBLIC|VITE|REACT_APP|VUE_APP|GATSBY)_/;
+/**
+ * Bundlers read these variables during the build. A match allows storing the value unencrypted, so this pattern is
+ * narrower than the pattern in build/leaks.ts, which only leaves a value out of a search.
+ */
+export const BUILD_VARIABLE = /^((NEXT_|NUXT_)?PUBLIC|VITE|REACT_APP|VUE_APP|GATSBY)_|(^|_)PUBLISHABLE(_|$)/;
 
 /**
  * Returns whether to encrypt a variable. Host names and common values such as `true` are not encrypted,

@@ -253,6 +253,25 @@ describe("nothing is written", () => {
   });
 });
 
+test.each([
+  ["STRIPE_PUBLISHABLE_KEY", true],
+  ["PUBLISHABLE_KEY", true],
+  ["UNPUBLISHABLE_KEY", false],
+  ["STRIPE_SECRET_KEY", false],
+  ["REPUBLIC_KEY", false],
+])("`env set` accepts %s in a build argument: %s", async (name, isAccepted) => {
+  fake.write("Dockerfile", "FROM base\n");
+  fake.write(
+    "compose.yaml",
+    `services: { web: { build: { context: ., args: { ARGUMENT: "\${${name}}" } } } }`,
+  );
+  configure({ shop: { compose: "compose.yaml", build: { repository: "cluster" } } });
+
+  const { error } = await runCli(`env set ${name}`, { piped: "pk_live_123" });
+  expect(error).toEqual(isAccepted ? undefined : expect.stringContaining("cannot be secret"));
+  expect(configText().includes("pk_live_123")).toBe(isAccepted);
+});
+
 describe("the configuration", () => {
   const save = (config: object) => fake.write("Pulumi.prod.yaml", stringify({ config }));
 
