@@ -1,5 +1,6 @@
 /** Collects the validation errors in a stack's compose files, and attributes each error to the file that caused it. */
 import type { ValidationError } from "../../common/errors";
+import { lookalikeAt } from "./lookalikes";
 import { type AddError, type ErrorDetails, getOwnProperty, isTree, listOf, type Tree, treeOf } from "./tree";
 
 /** A validation error in a stack's files. */
@@ -13,6 +14,8 @@ export class ErrorCollector {
   public readonly all: ComposeError[] = [];
   /** The contents of each compose file, in merge order. */
   public readonly layers: { readonly file: string; readonly tree: Tree }[] = [];
+  /** The YAML documents of each compose file, as they are written. */
+  public readonly documents = new Map<string, readonly unknown[]>();
   /** The source file and original index of each item in a service's lists. Merging files changes the indexes. */
   public readonly origins = new WeakMap<object, { readonly file: string; readonly index: number }>();
   /** The services after all compose files have been merged. */
@@ -47,8 +50,13 @@ export class ErrorCollector {
   };
 
   /** Records an error at a key path or a line of the given file. */
-  public add(file: string, at: string, problem: string, details: ErrorDetails = {}): void {
+  public add(file: string, at: string, symptom: string, details: ErrorDetails = {}): void {
     const { advice, isIndependent, ...facts } = details;
+    // An error with a kind has a known cause.
+    const documents = facts.kind ? [] : (this.documents.get(file) ?? []);
+    const causes = documents.map(document => lookalikeAt(this.asWritten(at), document));
+    const problem = causes.find(Boolean) ?? symptom;
+
     const path = [file, this.asWritten(at)].filter(Boolean).join(": ") || "compose";
     const reason =
       advice && facts.variable ? `${problem}; ${this.adviceFor(facts.variable, advice)}` : problem;

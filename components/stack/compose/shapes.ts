@@ -161,10 +161,18 @@ export function keys<Table extends Record<string, Shape<unknown>>>(
     const shape = getOwnProperty(table, key);
     if (shape) return shape(value, at, addError);
     if (key.startsWith("x-")) return undefined;
-    const suggestion = Object.keys(table).find(validKey => isTypoOf(key, validKey));
+    const suggestion = intendedKey(key, Object.keys(table));
     addError(at, `is not a known key; ${suggestion ? `did you mean ${suggestion}?` : "remove it"}`);
     return undefined;
   }, expected) as Shape<{ [Key in keyof Table]?: Shaped<Table[Key]> }>;
+}
+
+/** Returns the key that an unknown key was probably meant to be. */
+function intendedKey(key: string, validKeys: readonly string[]): string | undefined {
+  const similarKeys = validKeys.filter(validKey => isTypoOf(key, validKey));
+  // `x_ports` is similar to both `ports` and `x-ports`.
+  const extension = /^x/i.test(key) ? similarKeys.find(validKey => validKey.startsWith("x-")) : undefined;
+  return extension ?? (/^x[_-]/i.test(key) ? `x-${key.slice(2)}` : similarKeys[0]);
 }
 
 /** Returns a table that assigns the same validator to each of the given keys. */

@@ -30,6 +30,7 @@ import {
   size,
   string,
 } from "./shapes";
+import { isTree } from "./tree";
 
 const strings = list(string);
 export const values: Shape<Record<string, string>> = (value, at, addError) =>
@@ -113,7 +114,15 @@ const mount = keys({
  * variable with the same name.
  */
 export const environment: Shape<Record<string, string | null>> = (value, at, addError) =>
-  named((entry, here) => (entry === null ? null : string(entry, here, addError)))(pairs(value), at, addError);
+  Array.isArray(value) && value.some(isTree)
+    ? refused(
+        'has an item in the form `- NAME: value`; write `- NAME=value`. If the value contains ": ", put the whole item in quotes',
+      )(value, at, addError)
+    : named((entry, here) => (entry === null ? null : string(entry, here, addError)))(
+        pairs(value),
+        at,
+        addError,
+      );
 const privileged = refused(
   "Swarm cannot run privileged tasks; list the capabilities that the service needs in `cap_add`",
   ...NO,

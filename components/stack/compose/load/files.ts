@@ -136,6 +136,7 @@ export class Files {
     if (documents.length > MAX_DEPTH)
       throw new TooLarge(`${file} has more than ${MAX_DEPTH} YAML documents; merge some of the documents`);
 
+    errors.documents.set(file, documents);
     if (documents.some(document => document !== null && !isTree(document)))
       errors.add(
         file,

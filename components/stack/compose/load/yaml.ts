@@ -4,6 +4,7 @@
  */
 import { FAILSAFE_SCHEMA, loadAll, Type, YAMLException } from "js-yaml";
 
+import { HAS_NO_BREAK_SPACE, NO_BREAK_SPACE } from "../lookalikes";
 import type { AddError } from "../tree";
 
 /**
@@ -13,6 +14,9 @@ import type { AddError } from "../tree";
 export class Replacing {
   public constructor(public readonly value?: unknown) {}
 }
+
+/** Matches a no-break space where YAML needs a space: in a line's indentation, or after a dash or a key's colon. */
+const STRUCTURAL_NO_BREAK_SPACE = new RegExp(`^[ -]*([\\w.-]+: *)?${NO_BREAK_SPACE.source}`);
 
 const KINDS = ["scalar", "sequence", "mapping"] as const;
 /** Defines a standard YAML scalar type that applies only to text that matches `pattern`. */
@@ -46,11 +50,25 @@ export function parseYaml(text: string, addError: AddError): unknown[] {
     return loadAll(text, null, options);
   } catch (error) {
     if (!(error instanceof YAMLException)) throw error;
-    // Do not quote the name of an unknown alias or tag: it may be an unquoted password that starts with "*" or "!".
-    const reason = /alias|tag/.test(error.reason)
-      ? 'it has an unknown alias or tag; put a value that begins with "*" or "!" in quotes'
-      : error.reason;
-    addError(`line ${error.mark.line + 1}`, `is not valid YAML: ${reason}`);
+    addError(...describeSyntaxError(text, error));
     return [];
   }
+}
+
+/** Returns the line of a syntax error, and its cause. */
+function describeSyntaxError(text: string, { reason, mark }: YAMLException): [at: string, reason: string] {
+  const lines = text.split("\n");
+  // The parser may notice such a space only in the next line.
+  const spacedLine = [mark.line, mark.line - 1].find(i => STRUCTURAL_NO_BREAK_SPACE.test(lines[i] ?? ""));
+  if (spacedLine !== undefined) return [`line ${spacedLine + 1}`, HAS_NO_BREAK_SPACE];
+
+  const invalid = (cause: string): [string, string] => [
+    `line ${mark.line + 1}`,
+    `is not valid YAML: ${cause}`,
+  ];
+  if (lines[mark.line]?.[mark.column] === "@") return invalid('put a value that begins with "@" in quotes');
+  // Do not quote the name of an unknown alias or tag: it may be an unquoted password that starts with "*" or "!".
+  if (/alias|tag/.test(reason))
+    return invalid('it has an unknown alias or tag; put a value that begins with "*" or "!" in quotes');
+  return invalid(reason);
 }

@@ -8,6 +8,7 @@ import { type ComposeFile, environment, values } from "../table";
 import { getOwnProperty, mapValues } from "../tree";
 import { TOO_LARGE } from "./contents";
 import type { TranslationContext } from "./context";
+import { warnOfVariableNames } from "./warnings";
 
 /** The settings for building one image. */
 export interface Build {
@@ -48,10 +49,8 @@ const BUILD = keys({
 });
 
 /** Returns the build settings of each service that has a `build`, indexed by service name. */
-export function buildsOf(
-  file: ComposeFile,
-  { disk, lookUp, addError }: TranslationContext,
-): Record<string, Build> {
+export function buildsOf(file: ComposeFile, translation: TranslationContext): Record<string, Build> {
+  const { disk, lookUp, addError } = translation;
   const builds = Object.entries(file.services ?? {}).flatMap(([name, service]): [string, Build][] => {
     const at = `services.${name}.build`;
     if (service.build === undefined) return [];
@@ -67,6 +66,7 @@ export function buildsOf(
 
     if (isRemote(context))
       addError(`${at}.context`, "is a remote URL; clone the repository, and use the local folder");
+    warnOfVariableNames(`${at}.args`, build.args, translation);
     const args = Object.entries(mapValues(build.args ?? {}, (value, key) => value ?? lookUp(key)));
     for (const [key, value = ""] of args) reportMarkers(value, `${at}.args.${key}`, addError);
 

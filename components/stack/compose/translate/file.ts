@@ -14,7 +14,7 @@ import { translate } from "./service";
 import { withLoopbackHostEntry } from "./service-names";
 import { buildFor, sourceMountsOf, warnOfFrozenCode } from "./source-mounts";
 import { Uploads } from "./uploads";
-import { warnOfHostMounts, warnOfPrivateFiles } from "./warnings";
+import { warnOfHostMounts, warnOfPrivateFiles, warnOfVariableNames } from "./warnings";
 
 /** The translation of one compose file. Translating a service adds to `contents`, `uploads`, `localMounts` and `routes`. */
 export interface FileTranslation {
@@ -74,6 +74,9 @@ export function translateServices(
     checkService(name, service, file, translation);
     checkLifecycle(name, service, awaited, translation);
     warnOfHostMounts(name, service, lastDeployed, translation);
+    warnOfVariableNames(`services.${name}.environment`, service.environment, translation);
+    for (const [i, hook] of (service.pre_start ?? []).entries())
+      warnOfVariableNames(`services.${name}.pre_start[${i}].environment`, hook.environment, translation);
 
     const sourceMounts = sourceMountsOf(service, buildFor(name, file, builds), translation.project);
     warnOfFrozenCode(name, sourceMounts.keys(), file, translation);
