@@ -1,5 +1,5 @@
 /** Turns the top-level `jobs` into services, for scripts/jobs: https://docs.docker.com/reference/compose-file/jobs/ */
-import { cronError, zoneNamed } from "../../../common/cron";
+import { parseCron, zoneNamed } from "../../../common/cron";
 import { HIDDEN } from "../load/variables";
 import { boolean, either, keys, list, named, oneOf, string } from "../shapes";
 import { getOwnProperty, type Tree, treeOf } from "../tree";
@@ -89,10 +89,11 @@ function triggersOf(written: unknown, at: string, { addError }: TranslationConte
     );
 
   const { cron = "", timezone = "UTC", ...rest } = typeof entry === "string" ? { cron: entry } : entry;
-  const error = cronError(cron);
+  const parsed = parseCron(cron);
   const zone = zoneNamed(timezone.trim());
-  if (error && !cron.includes(HIDDEN)) addError(`${at}.schedule[0].cron`, error);
+  if ("error" in parsed && !cron.includes(HIDDEN)) addError(`${at}.schedule[0].cron`, parsed.error);
   if (!zone && !timezone.includes(HIDDEN))
     addError(`${at}.schedule[0].timezone`, `"${timezone}" is not a time zone such as Europe/Berlin`);
-  return { manual, cron: cron.trim().split(/\s+/).join(" "), timezone: zone, ...rest };
+  const fields = "error" in parsed ? cron.trim().split(/\s+/) : parsed.fields;
+  return { manual, cron: fields.join(" "), timezone: zone, ...rest };
 }
