@@ -2,14 +2,14 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { readArguments } from "../common/arguments";
+import { log } from "../common/log";
 import { Reader } from "../common/reader";
 import { SYNONYMS } from "../common/typos";
 import type { SwarmClusterArgs } from "../compatibility/released-programs";
+import { ignoredSettingWarnings } from "./ignored-settings";
 import { savedValues } from "./saved-config";
 import { byNamespace, decodeValues, type ProgramSettings } from "./settings";
-import { DEFAULT_CLUSTER_NAME, KEYS } from "./table";
-
-const PROJECT_IN_MANUAL = "digitalocean-swarm";
+import { DEFAULT_CLUSTER_NAME, KEYS, PROJECT_OF_CLONE } from "./table";
 
 /** The cluster's name and arguments, read from the stack's configuration. */
 export interface ClusterConfig extends ProgramSettings {
@@ -17,10 +17,13 @@ export interface ClusterConfig extends ProgramSettings {
 }
 
 /**
- * Reads the stack's configuration.
+ * Reads the stack's configuration, and warns of the settings that Pulumi ignores.
  * @throws InvalidArgsError that lists every key that is missing, unknown or of the wrong type.
  */
 export function readConfig(): ClusterConfig {
+  // The warnings come first, because they may explain why a required key is missing.
+  for (const warning of ignoredSettingWarnings()) void log.warn(warning);
+
   const project = pulumi.getProject();
   const namespaces = byNamespace(pulumi.runtime.allConfig());
 
@@ -38,12 +41,12 @@ export function readConfig(): ClusterConfig {
     const advice = suggestion ? `did you mean ${suggestion}?` : `the valid keys are ${validKeys.join(", ")}`;
     reader.addError(path, `is not a key of this program; ${advice}`);
   });
-  // Pulumi ignores the keys of other projects, so a line that was copied from the manual would have no effect.
+  // Pulumi ignores the keys of other projects, so a line that was copied from a clone would have no effect.
   for (const key of Object.keys(pulumi.runtime.allConfig()))
-    if (key.startsWith(`${PROJECT_IN_MANUAL}:`) && project !== PROJECT_IN_MANUAL)
+    if (key.startsWith(`${PROJECT_OF_CLONE}:`) && project !== PROJECT_OF_CLONE)
       reader.addError(
         key,
-        `must begin with this project's name: write ${key.replace(PROJECT_IN_MANUAL, project)}`,
+        `must begin with this project's name: write ${key.replace(PROJECT_OF_CLONE, project)}`,
       );
   if (ingress && stacks?.ingress)
     reader.addError("stacks.ingress", "is the name of the ingress's own stack; choose another name");

@@ -5,6 +5,9 @@ import { FORMER_SWARM } from "../compatibility/table";
 import { INGRESS } from "../ingress/args";
 import { STACK } from "../stack/args";
 
+/** The `name` in this repository's Pulumi.yaml. */
+export const PROJECT_OF_CLONE = "digitalocean-swarm";
+
 /** The cluster's name if the configuration has no `name`. */
 export const DEFAULT_CLUSTER_NAME = "swarm";
 
