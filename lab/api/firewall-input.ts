@@ -22,7 +22,11 @@ const Peers = Type.Object({
   kubernetes_ids: listOf(Type.String()),
   tags: listOf(Type.String()),
 });
-const base = { protocol: Type.String(), ports: Type.Optional(Type.String()) };
+const base = {
+  action: Type.Optional(Type.String()),
+  protocol: Type.String(),
+  ports: Type.Optional(Type.String()),
+};
 const Inbound = Type.Object({ ...base, sources: Peers });
 const Outbound = Type.Object({ ...base, destinations: Peers });
 
@@ -107,17 +111,20 @@ function countEntries(target: RuleTarget): number {
 
 function readRule(
   store: Store,
-  rule: { protocol: string; ports?: string },
+  rule: { action?: string; protocol: string; ports?: string },
   target: Static<typeof Peers>,
 ): FirewallRule {
-  const { protocol } = rule;
+  const { action, protocol } = rule;
+  if (action !== undefined && action !== "allow" && action !== "deny") {
+    throw unprocessable(`invalid action ${action}: allow and deny are allowed`);
+  }
   if (protocol !== "tcp" && protocol !== "udp" && protocol !== "icmp") {
     throw unprocessable(`invalid protocol ${protocol}: tcp, udp and icmp are allowed`);
   }
   const { ports: sent = "" } = rule;
   // ICMP has no ports, so `ports` is optional for it. Ports that are sent anyway are returned in the response.
   const ports = protocol === "icmp" && sent === "" ? "0" : readPorts(sent);
-  return { protocol, ports, target: readTarget(store, target) };
+  return { action, protocol, ports, target: readTarget(store, target) };
 }
 
 /** Normalizes a rule's ports. Requests may use `"0"` or `"all"` for all ports; responses always use `"0"`. */

@@ -110,6 +110,7 @@ function union(firewalls: readonly FirewallView[], index: MemberIndex): HostFire
 
 function resolveRule(rule: FirewallRule, index: MemberIndex): HostRule {
   return {
+    ...(rule.action === "deny" && { isDeny: true }),
     protocol: rule.protocol,
     // DigitalOcean writes "0" for all ports.
     ports: rule.ports === "0" ? "all" : rule.ports,

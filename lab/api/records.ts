@@ -103,6 +103,8 @@ export interface RuleTarget {
 
 /** An inbound or outbound firewall rule. */
 export interface FirewallRule {
+  /** Missing if the request had no action. Such a rule allows its traffic. */
+  readonly action?: "allow" | "deny";
   readonly protocol: "tcp" | "udp" | "icmp";
   /** `"22"`, `"8000-9000"`, or `"0"` for all ports. For icmp it is `"0"` if no ports were sent. */
   readonly ports: string;

@@ -144,7 +144,7 @@ export function firewallShape(context: Context, firewall: FirewallRecord): Shape
 }
 
 function ruleShape(rule: FirewallRule, side: "sources" | "destinations"): Shape {
-  return { protocol: rule.protocol, ports: rule.ports, [side]: rule.target };
+  return { action: rule.action, protocol: rule.protocol, ports: rule.ports, [side]: rule.target };
 }
 
 /** Returns the API response for a reserved IP, including the full object of the droplet that it is assigned to. */

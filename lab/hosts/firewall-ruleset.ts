@@ -67,6 +67,7 @@ function renderChain(direction: "inbound" | "outbound", rules: readonly HostRule
     direction === "inbound"
       ? (["prerouting", -150, "iifname", "saddr"] as const)
       : (["postrouting", 50, "oifname", "daddr"] as const);
+  const denyRulesFirst = [...rules.filter(rule => rule.isDeny), ...rules.filter(rule => !rule.isDeny)];
   return [
     `  chain ${direction} {`,
     `    type filter hook ${hook} priority ${priority}; policy accept;`,
@@ -75,7 +76,7 @@ function renderChain(direction: "inbound" | "outbound", rules: readonly HostRule
     "    ct state established,related accept",
     `    ${NEIGHBOURS}`,
     ...(direction === "outbound" ? [`    ${METADATA}`] : []),
-    ...rules.flatMap(rule => renderRule(rule, peer)).map(rule => `    ${rule}`),
+    ...denyRulesFirst.flatMap(rule => renderRule(rule, peer)).map(rule => `    ${rule}`),
     "    drop",
     "  }",
   ];
@@ -86,7 +87,9 @@ function renderRule(rule: HostRule, peer: "saddr" | "daddr"): string[] {
   return (["ipv4", "ipv6"] as const).flatMap(family => {
     const matching = ranges.filter(range => range.address.kind() === family);
     if (matching.length === 0) return [];
-    return [`${matchPeer(matching, family, peer)} ${matchService(rule, family)} accept`];
+    return [
+      `${matchPeer(matching, family, peer)} ${matchService(rule, family)} ${rule.isDeny ? "drop" : "accept"}`,
+    ];
   });
 }
 

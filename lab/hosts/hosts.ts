@@ -82,8 +82,10 @@ export interface HostSpec {
   readonly firewall: HostFirewall;
 }
 
-/** A rule that allows traffic in one direction. Tags and droplets are already resolved to addresses. */
+/** A rule that allows or denies traffic in one direction. Tags and droplets are already resolved to addresses. */
 export interface HostRule {
+  /** A deny rule wins over all allow rules, even those of another firewall. */
+  readonly isDeny?: boolean;
   readonly protocol: "tcp" | "udp" | "icmp";
   /** `"22"`, `"8000-9000"`, or `"all"`; ignored for icmp. */
   readonly ports: string;

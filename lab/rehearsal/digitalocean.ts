@@ -44,7 +44,7 @@ function firewall(api: ApiClient): Handler {
     droplet_ids: rule[`${of}DropletIds`],
   });
   const rules = (list: unknown) => (Array.isArray(list) ? (list as Rule[]) : []);
-  const head = (rule: Rule) => ({ protocol: rule.protocol, ports: rule.portRange });
+  const head = (rule: Rule) => ({ action: rule.action, protocol: rule.protocol, ports: rule.portRange });
   const body = ({ name, inboundRules, outboundRules, tags, dropletIds }: Props) => ({
     name,
     tags,

@@ -25,6 +25,15 @@ describe("firewalls", () => {
     expect(Object.keys(lab.inbound(id) ?? {})).toEqual(["icmp/all", "icmp/1-65535"]);
   });
 
+  test("a rule's action comes back, and a deny rule reaches the host as a deny rule", async () => {
+    const lab = await Lab.start();
+    const { id } = await lab.droplet();
+    const sent = [SSH_RULE, { ...SSH_RULE, action: "allow" }, { ...SSH_RULE, action: "deny" }];
+    expect((await lab.firewall({ inbound_rules: sent, droplet_ids: [id] })).inbound_rules).toEqual(sent);
+    const applied = lab.hosts.hosts.get(id)?.firewall.rules?.inbound;
+    expect(applied?.map(({ isDeny }) => isDeny)).toEqual([undefined, undefined, true]);
+  });
+
   test("a firewall cannot have the name of another one, but can keep its own", async () => {
     const lab = await Lab.start();
     const { id } = await lab.firewall();
@@ -38,6 +47,7 @@ describe("firewalls", () => {
     ["a bad name", { name: "a_b" }],
     ["no rules", { inbound_rules: [], outbound_rules: null }],
     ["ESP, which swarm's encrypted overlays need", rule({ protocol: "esp" })],
+    ["an unknown action", rule({ action: "reject" })],
     ["no ports", rule({ ports: undefined })],
     ["ports in the wrong order", rule({ ports: "9-8" })],
     ["a port that is too high", rule({ ports: "65536" })],

@@ -111,6 +111,11 @@ test("a firewall without outbound rules lets only answers out", async () => {
   });
 });
 
+test("a deny rule wins over an earlier allow rule", async () => {
+  await apply([rule("tcp", "22", "0.0.0.0/0"), { ...rule("tcp", "22", `${OUTSIDE}/32`), isDeny: true }], []);
+  await sees(others, { "tcp 198.18.0.2 22": "silent", "tcp 10.114.0.2 22": "answered" });
+});
+
 test("ICMP passes by address, in both directions, over IPv4 and IPv6", async () => {
   await apply([rule("icmp", "all", `${OUTSIDE}/32`)], [rule("icmp", "all", "::/0")]);
   await sees(others, {
