@@ -101,7 +101,7 @@ export default tseslint.config(
     rules: { "no-restricted-imports": ["error", { patterns: ["**/lab/*"] }] },
   },
   {
-    files: ["commands/{common,inspect,logs,pulumi,remote,usage,values}/**/*.ts"],
+    files: ["commands/{account,common,inspect,logs,pulumi,remote,usage,values}/**/*.ts"],
     rules: { "no-restricted-imports": ["error", { patterns: ["**/lab/*", "**/verbs/*"] }] },
   },
   {

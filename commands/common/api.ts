@@ -1,5 +1,5 @@
 /** A client of DigitalOcean's API. */
-import { type IncomingMessage, request as plainRequest } from "node:http";
+import { type IncomingMessage, request as plainRequest, STATUS_CODES } from "node:http";
 import { request } from "node:https";
 import { text as readText } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -23,6 +23,23 @@ interface Droplet {
   readonly vpc_uuid: string;
   readonly tags: readonly string[];
   readonly volume_ids: readonly string[];
+  readonly created_at: string;
+  readonly networks?: { readonly v4?: readonly { readonly ip_address: string }[] };
+}
+
+export interface ListedDroplet extends AccountDroplet {
+  /** In ISO format. */
+  readonly createdAt: string;
+  /** The public and the private IPv4 address. */
+  readonly addresses: readonly string[];
+}
+
+/** Limits for a command that must not wait long for the API. */
+export interface ApiLimits {
+  /** How often a request is repeated at most. */
+  readonly retries: number;
+  /** The time for all requests of a client together, from the client's creation. */
+  readonly seconds: number;
 }
 
 /** The timeout of each request, in ms. */
@@ -49,11 +66,16 @@ export class ApiRefusal extends CommandFailed {
 
 /** Calls DigitalOcean's API with the token of one account. */
 export class Api {
+  private readonly deadline: number;
+
   /** @param endpoint - The URL of the API. */
   public constructor(
     private readonly token: string,
     public readonly endpoint = "https://api.digitalocean.com",
-  ) {}
+    private readonly limits?: ApiLimits,
+  ) {
+    this.deadline = performance.now() + (limits?.seconds ?? Infinity) * 1000;
+  }
 
   /**
    * Sends a request and returns the response, even if its status is an error. Retries after a 429. Also retries
@@ -62,17 +84,21 @@ export class Api {
    * @throws CommandFailed if the API does not respond.
    */
   public async request(method: Method, path: string, body?: object): Promise<ApiResponse> {
-    for (const backoff of BACKOFF_SECONDS) {
+    for (const backoff of BACKOFF_SECONDS.slice(0, this.limits?.retries)) {
       const response = await this.send(method, path, body);
       const { status, retryAfter: seconds = backoff } = response;
       const mayRetry = status === 429 || (status >= 500 && method !== "POST");
-      if (!mayRetry || seconds > MAX_PAUSE_SECONDS) return response;
+      if (!mayRetry || seconds > MAX_PAUSE_SECONDS || seconds * 1000 >= this.remainingMs()) return response;
       process.stderr.write(
         `DigitalOcean responded with ${status} to ${method} ${path}; retrying in ${seconds} s\n`,
       );
       await sleep(seconds * 1000);
     }
     return this.send(method, path, body);
+  }
+
+  private remainingMs(): number {
+    return Math.max(0, Math.ceil(this.deadline - performance.now()));
   }
 
   /**
@@ -88,7 +114,7 @@ export class Api {
       "user-agent": "digitalocean-swarm",
     };
 
-    const signal = AbortSignal.timeout(TIMEOUT_MS);
+    const signal = AbortSignal.timeout(Math.min(TIMEOUT_MS, this.remainingMs()));
     try {
       const response = await new Promise<IncomingMessage>((resolve, reject) => {
         (url.startsWith("https:") ? request : plainRequest)(url, { method, headers, signal }, resolve)
@@ -105,7 +131,7 @@ export class Api {
     } catch (error) {
       const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
       throw new CommandFailed(
-        `${url} does not respond (${messageOf(cause)}): check this machine's internet connection`,
+        `${url} does not respond (${messageOf(cause)}): check this machine's internet connection, and https://status.digitalocean.com`,
       );
     }
   }
@@ -121,8 +147,15 @@ export class Api {
     return response.status === 404 ? undefined : (this.unwrap(response, `get ${path}`, key) as T);
   }
 
+  /** Returns whether a resource exists. @throws CommandFailed on another error response than 404. */
+  public async has(path: string): Promise<boolean> {
+    const response = await this.request("GET", path);
+    if (response.status !== 404) this.unwrap(response, `get ${path}`);
+    return response.status !== 404;
+  }
+
   /** Lists the account's droplets. @throws CommandFailed on an error response. */
-  public async droplets(): Promise<AccountDroplet[]> {
+  public async droplets(): Promise<ListedDroplet[]> {
     // The API lists GPU droplets only on request, and then no others:
     // https://docs.digitalocean.com/reference/api/digitalocean/#tag/Droplets/operation/droplets_list
     const lists = ["droplets", "droplets?type=gpus"].map(path => this.list<Droplet>(path, "droplets"));
@@ -133,6 +166,8 @@ export class Api {
       vpcId: droplet.vpc_uuid,
       tags: droplet.tags,
       volumeIds: droplet.volume_ids,
+      createdAt: droplet.created_at,
+      addresses: (droplet.networks?.v4 ?? []).map(network => network.ip_address),
     }));
   }
 
@@ -168,7 +203,12 @@ export class Api {
    * @throws CommandFailed, which names `action`, on an error response.
    */
   private unwrap({ status, body }: ApiResponse, action: string, key = ""): unknown {
-    if (status >= 300) throw new ApiRefusal(action, status, String(body.message));
+    if (status >= 300)
+      throw new ApiRefusal(
+        action,
+        status,
+        typeof body.message === "string" ? body.message : (STATUS_CODES[status] ?? ""),
+      );
     return body[key];
   }
 }

@@ -28,7 +28,7 @@ const TAG = "digitalocean:index/tag:Tag";
 
 /** Reads all resources of a stack. Their secrets stay encrypted. */
 export async function readState(source: Source): Promise<readonly StateResource[]> {
-  return parseAndAnnounceState(await pulumi(source, ["stack", "export"]));
+  return parseAndAnnounceState(await pulumi(source, ["stack", "export"])).state;
 }
 
 /** A stack's outputs and resources, with secrets in clear text. */
@@ -36,6 +36,8 @@ export interface Stack {
   readonly outputs: Readonly<Record<string, unknown>>;
   /** Empty with `--outputs`. */
   readonly state: readonly StateResource[];
+  /** The resources that a running or interrupted deployment was creating, updating or deleting. */
+  readonly pending?: readonly StateResource[];
 }
 
 /** Reads a stack with one run of Pulumi, or its outputs from a file. */
@@ -43,8 +45,10 @@ export async function readStack(source: Source): Promise<Stack> {
   const { outputs: file } = source;
   if (file !== undefined)
     return { outputs: parse(await readFileOrStdin(file), file === "-" ? "stdin" : file), state: [] };
-  const state = parseAndAnnounceState(await pulumi(source, ["stack", "export", "--show-secrets"]));
-  return { outputs: state.find(({ type }) => type === STACK)?.outputs ?? {}, state };
+  const { state, pending } = parseAndAnnounceState(
+    await pulumi(source, ["stack", "export", "--show-secrets"]),
+  );
+  return { outputs: state.find(({ type }) => type === STACK)?.outputs ?? {}, state, pending };
 }
 
 export interface Deployment {
@@ -58,15 +62,16 @@ export interface Deployment {
  * Parses the resources from the output of `pulumi stack export`, and tells the user which Pulumi stack they
  * belong to.
  */
-export function parseAndAnnounceState(state: string): readonly StateResource[] {
-  const { deployment } = parse(state, "`pulumi stack export`", "pulumi stack export", revealSecrets) as {
+function parseAndAnnounceState(exported: string): Omit<Stack, "outputs"> {
+  const { deployment } = parse(exported, "`pulumi stack export`", "pulumi stack export", revealSecrets) as {
     deployment?: Deployment;
   };
   announceStackOf(deployment);
-  const pending = new Set(deployment?.pending_operations?.map(({ resource }) => resource.urn));
-  return (deployment?.resources ?? []).map(resource =>
-    pending.has(resource.urn) ? { ...resource, isPending: true } : resource,
+  const pending = deployment?.pending_operations?.map(({ resource }) => resource) ?? [];
+  const state = (deployment?.resources ?? []).map(resource =>
+    pending.some(({ urn }) => urn === resource.urn) ? { ...resource, isPending: true } : resource,
   );
+  return { state, pending };
 }
 
 /** Calls {@link announceStack} with the stack's name from an exported state, which saves a run of Pulumi. */

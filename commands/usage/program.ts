@@ -236,9 +236,9 @@ program
   .action(verb("bundle/bundle"));
 program
   .command("orphans")
-  .summary("lists billed resources that Pulumi's state lacks")
+  .summary("lists leftover resources that Pulumi's state lacks")
   .description(
-    "lists droplets, volumes, load balancers and unassigned reserved IPs that are not in Pulumi's state; works after `pulumi destroy` too",
+    "lists droplets, firewalls, volumes, load balancers and unassigned reserved IPs that are not in Pulumi's state; works after `pulumi destroy` too",
   )
   .option(...JSON_FLAG)
   .action(verb("orphans/orphans"));

@@ -8,15 +8,24 @@ import { isIP } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { currentUser } from "../../components/common/git";
-import { Api } from "../common/api";
-import { print } from "../common/print";
+import { type Account, withAccount } from "../account/cluster-account";
+import { isBlocked, type Rule } from "../account/firewall-rules";
+import {
+  accessPrefix,
+  type ApiFirewall,
+  isAccessFirewall,
+  listFirewalls,
+  rulesOf,
+} from "../account/firewalls";
+import { describeToken } from "../account/logins";
+import type { Api } from "../common/api";
+import { print, report } from "../common/print";
 import { CommandFailed } from "../common/process";
-import { apiLoginOf } from "../pulumi/api-login";
 import type { Source } from "../pulumi/cli";
 import { readConfig } from "../pulumi/config";
 import { clusterOf } from "../pulumi/current-cluster";
 import { settingsOf } from "../pulumi/settings";
-import { clusterTags, readStack, readState } from "../pulumi/state";
+import { clusterTags, readStack, type Stack } from "../pulumi/state";
 import { wantedBy } from "../pulumi/wanted";
 
 /** The longest wait for DigitalOcean to apply a firewall, in seconds. */
@@ -26,21 +35,10 @@ interface RevokeOptions {
   readonly own?: boolean;
 }
 
-interface Firewall {
-  readonly id: string;
-  readonly name: string;
-  readonly status: string;
-  readonly tags?: readonly string[];
-  readonly droplet_ids?: readonly number[];
-}
-
-/** The start of each owner's firewall name. Up to version 0.7.0, everybody shared one firewall with this name. */
-const namePrefix = (tag: string): string => `${tag}-access`;
-
 /** Returns the name of the current user's temporary firewall for a cluster's tag. All CI runs share one name. */
 function userFirewallName(tag: string): string {
   const isCi = !["", "false", "0"].includes(process.env.CI ?? "");
-  if (isCi) return `${namePrefix(tag)}-ci`;
+  if (isCi) return `${accessPrefix(tag)}-ci`;
 
   // A firewall's name allows few characters, so a hash keeps similar names apart.
   const person = currentUser(process.cwd());
@@ -50,7 +48,7 @@ function userFirewallName(tag: string): string {
       .toLowerCase()
       .match(/[a-z\d]+/g) ?? [];
   const hash = createHash("sha256").update(person).digest("hex").slice(0, 8);
-  return [namePrefix(tag), ...words, hash].join("-");
+  return [accessPrefix(tag), ...words, hash].join("-");
 }
 
 /** `access allow`: opens SSH to an address, in place of the address that this user allowed before. */
@@ -58,7 +56,6 @@ export async function allowAccess(source: Source, typedAddress: string): Promise
   const address = typedAddress.trim();
   if (!isIP(address)) throw new CommandFailed(`"${typedAddress}" is not an IP address such as 203.0.113.7`);
 
-  const api = await createApiClient(source);
   const stack = await readStack({ stack: source.stack });
   const tags = clusterTags(stack.state);
   if (tags.length === 0)
@@ -67,18 +64,24 @@ export async function allowAccess(source: Source, typedAddress: string): Promise
     );
 
   const { port } = clusterOf(source.outputs === undefined ? stack : await readStack(source));
-  for (const tag of tags) await setFirewall(api, tag, address, port);
+  for (const tag of tags)
+    await inAccount(source, stack, tag, ({ api }) => setFirewall(api, tag, address, port));
   print(`SSH is open to ${address} until \`digitalocean-swarm access revoke --own\`.\n`);
 }
 
 /** `access revoke`: deletes everybody's temporary firewalls, or only this user's with `--own`. */
 export async function revokeAccess(source: Source, options: RevokeOptions): Promise<void> {
-  const api = await createApiClient(source);
-  const tags = clusterTags(await readState(source));
-  if (tags.length === 0)
-    return deleteUnusedFirewalls(api, wantedBy(settingsOf(await readConfig(source))).name);
+  const stack = await readStack({ stack: source.stack });
+  const tags = clusterTags(stack.state);
+  if (tags.length === 0) {
+    const config = await readConfig(source);
+    const query = { state: stack.state, readConfig: () => Promise.resolve(config) };
+    return withAccount(query, account => deleteUnusedFirewalls(account, wantedBy(settingsOf(config)).name));
+  }
 
-  const remaining = await deleteFirewalls(api, tags, options);
+  const remaining: string[] = [];
+  for (const tag of tags)
+    remaining.push(...(await inAccount(source, stack, tag, ({ api }) => deleteFirewalls(api, tag, options))));
   print(
     options.own
       ? "Your temporary SSH access is revoked.\n"
@@ -92,9 +95,9 @@ export async function revokeAccess(source: Source, options: RevokeOptions): Prom
  * Deletes the unused temporary firewalls of a destroyed cluster. They are found by name, because the state no
  * longer has the cluster's tag, which was the cluster's name with a random suffix.
  */
-async function deleteUnusedFirewalls(api: Api, cluster: string): Promise<void> {
+async function deleteUnusedFirewalls({ api, login }: Account, cluster: string): Promise<void> {
   const tags = (await api.list<{ name: string }>("tags", "tags")).map(({ name }) => name);
-  const leftovers = (await api.list<Firewall>("firewalls", "firewalls")).filter(firewall => {
+  const leftovers = (await listFirewalls(api)).filter(firewall => {
     // The name is `TAG-access` or `TAG-access-OWNER`, where TAG is the cluster's name and seven hex digits.
     const [, tag = "", name] = /^((.+)-[\da-f]{7})-access(?:-|$)/.exec(firewall.name) ?? [];
     const isInUse =
@@ -107,16 +110,18 @@ async function deleteUnusedFirewalls(api: Api, cluster: string): Promise<void> {
   print(
     leftovers.length > 0
       ? `The stack has no cluster. Deleted these unused firewalls: ${leftovers.map(({ name }) => name).join(", ")}.\n`
-      : `The stack has no cluster, and no firewall is left from a cluster named ${cluster}.\n`,
+      : `The stack has no cluster, and no firewall is left from a cluster named ${cluster}. This search used ${describeToken(login)}.\n`,
   );
 }
 
-/** Returns a client of DigitalOcean's API with the Pulumi stack's token. */
-async function createApiClient(source: Source): Promise<Api> {
-  const { token, endpoint } = apiLoginOf((await readConfig(source)).entries);
-  if (!token)
-    throw new CommandFailed("there is no API token: set `digitalocean:token`, or DIGITALOCEAN_TOKEN");
-  return new Api(token, endpoint);
+/** Runs `act` in the account of the cluster with this tag. */
+function inAccount<T>(
+  source: Source,
+  { state }: Stack,
+  tag: string,
+  act: (account: Account) => Promise<T>,
+): Promise<T> {
+  return withAccount({ state, tag, readConfig: () => readConfig(source) }, act);
 }
 
 /**
@@ -126,17 +131,22 @@ async function createApiClient(source: Source): Promise<Api> {
 async function setFirewall(api: Api, tag: string, address: string, port: number): Promise<void> {
   const rule = { protocol: "tcp", ports: String(port), sources: { addresses: [address] } };
   const desired = { name: userFirewallName(tag), tags: [tag], inbound_rules: [rule] };
-  const existing = (await api.list<Firewall>("firewalls", "firewalls")).find(
-    ({ name }) => name === desired.name,
-  );
+  const firewalls = await listFirewalls(api);
+  const existing = firewalls.find(({ name }) => name === desired.name);
   let firewall = existing
-    ? await api.update<Firewall>(`firewalls/${existing.id}`, desired, "firewall")
-    : await api.make<Firewall>("firewalls", desired, "firewall");
+    ? await api.update<ApiFirewall>(`firewalls/${existing.id}`, desired, "firewall")
+    : await api.make<ApiFirewall>("firewalls", desired, "firewall");
   for (const end = Date.now() + MAX_WAIT_SECONDS * 1000; firewall.status === "waiting" && Date.now() < end;) {
     await sleep(1000);
-    firewall = await api.get<Firewall>(`firewalls/${firewall.id}`, "firewall");
+    firewall = await api.get<ApiFirewall>(`firewalls/${firewall.id}`, "firewall");
   }
 
+  warnIfDenied(
+    firewalls.filter(other => other !== existing),
+    tag,
+    address,
+    port,
+  );
   // Only warn, and do not fail, if DigitalOcean has not applied the firewall to every droplet yet. A powered-off droplet can
   // cause that delay, and the deployment that needs SSH access may be about to replace that very droplet.
   if (firewall.status !== "succeeded")
@@ -145,19 +155,23 @@ async function setFirewall(api: Api, tag: string, address: string, port: number)
     );
 }
 
+/** Warns of each firewall that denies the address, because a deny rule wins over the rule that `access allow` adds. */
+function warnIfDenied(firewalls: readonly ApiFirewall[], tag: string, address: string, port: number): void {
+  const ssh: Rule = { direction: "inbound", protocol: "tcp", ports: String(port), addresses: [address] };
+  for (const firewall of firewalls)
+    if (firewall.tags?.includes(tag) && isBlocked(ssh, rulesOf(firewall)))
+      report(
+        `warning: the firewall ${firewall.name} denies SSH from ${address}, so SSH fails until you remove that rule in DigitalOcean's control panel`,
+      );
+}
+
 /**
- * Deletes the temporary firewalls of these tags, or only this user's with `own`. Returns the names of the
+ * Deletes the temporary firewalls of a tag, or only this user's with `own`. Returns the names of the
  * firewalls that remain.
  */
-async function deleteFirewalls(api: Api, tags: readonly string[], { own }: RevokeOptions): Promise<string[]> {
-  const isTemporary = (firewall: Firewall): boolean =>
-    tags.some(
-      tag =>
-        firewall.name === namePrefix(tag) ||
-        (firewall.name.startsWith(`${namePrefix(tag)}-`) && firewall.tags?.includes(tag)),
-    );
-  const temporary = (await api.list<Firewall>("firewalls", "firewalls")).filter(isTemporary);
-  const revoked = own ? temporary.filter(({ name }) => tags.map(userFirewallName).includes(name)) : temporary;
+async function deleteFirewalls(api: Api, tag: string, { own }: RevokeOptions): Promise<string[]> {
+  const temporary = (await listFirewalls(api)).filter(firewall => isAccessFirewall(firewall, tag));
+  const revoked = own ? temporary.filter(({ name }) => name === userFirewallName(tag)) : temporary;
 
   for (const { id } of revoked) await api.remove(`firewalls/${id}`);
   return temporary.filter(firewall => !revoked.includes(firewall)).map(({ name }) => name);

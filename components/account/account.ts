@@ -168,14 +168,20 @@ async function optionalQuery<Result>(
   try {
     return await query();
   } catch (error) {
-    const reason = isTokenExpired(error)
-      ? EXPIRED
-      : `The token needs the scope \`${scope}\` (${reasonOf(error)})`;
     void log.warn(
-      `could not read ${what} from DigitalOcean, so droplets will be created or deleted without the checks that need this information. ${reason}`,
+      `could not read ${what} from DigitalOcean, so droplets will be created or deleted without the checks that need this information. ${explain(error, scope)}`,
     );
     return undefined;
   }
+}
+
+/** Says why a request has failed. Only the status 403 means that the token lacks `scope`. */
+function explain(error: unknown, scope: string): string {
+  if (isTokenExpired(error)) return EXPIRED;
+  const reason = reasonOf(error);
+  return /(^|: )403 /.test(reason)
+    ? `The token needs the scope \`${scope}\` (${reason})`
+    : `The request failed: ${reason}`;
 }
 
 /**

@@ -66,9 +66,13 @@ export class AccountOfState {
     };
     const config = { project: "shop", entries };
     const [outputs = {}] = this.outputs(/pulumi:pulumi:Stack::/);
-    const readers = { readConfig: () => Promise.resolve(config), readState: () => Promise.resolve(later) };
+    const readers = {
+      readConfig: () => Promise.resolve(config),
+      readStack: () => Promise.resolve({ outputs, state: later }),
+    };
     try {
-      return await accountChecker(clusterOf({ outputs, state: this.state }), this.state, readers)();
+      const stack = { outputs, state: this.state };
+      return await accountChecker(clusterOf(stack), stack, readers)();
     } finally {
       server.close();
     }
@@ -84,6 +88,8 @@ export class AccountOfState {
     for (const { ipAddress, dropletId } of this.outputs(/:ReservedIpAssignment::/))
       set(`reserved_ips/${String(ipAddress)}`, { reserved_ip: { droplet: { id: dropletId } } });
 
+    const firewalls: Values[] = [];
+    set("firewalls", { firewalls });
     for (const saved of this.outputs(/:Firewall::/)) {
       const firewall = {
         ...inSnakeCase(saved),
@@ -91,6 +97,7 @@ export class AccountOfState {
         outbound_rules: rulesOf(saved.outboundRules, "destination"),
       };
       set(`firewalls/${String(saved.id)}`, { firewall });
+      firewalls.push(firewall);
     }
 
     for (const saved of this.outputs(/:LoadBalancer::/)) {

@@ -61,6 +61,26 @@ test("a refused token and a read-only token are reported as such", async () => {
 });
 
 test.each([
+  ["account$", 403, "GET", /Give the token the scope `account:read`$/],
+  [
+    "account$",
+    400,
+    "GET",
+    /^DigitalOcean responded with 400, so the account could not be checked(?!.*scope)/,
+  ],
+  [
+    "droplets$",
+    500,
+    "POST",
+    /^DigitalOcean responded with 500, so the token's permissions could not(?!.*scope)/,
+  ],
+])("only a 403 is blamed on a scope: %s answers %i", async (path, status, method, check) => {
+  const lab = await startLab();
+  await refuse(lab, path, status, method);
+  expect(await account(lab)).toEqual([expect.stringMatching(check)]);
+});
+
+test.each([
   [{}, "load_balancer:create, certificate:create, domain:create"],
   [{ loadBalancer: false }, "domain:create"],
   [{ dns: "elsewhere", certificate: "own" }, "load_balancer:create"],

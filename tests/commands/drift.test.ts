@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 
-import { type Rule, rulesBeyond } from "../../commands/verbs/status/drift/firewall-rules";
+import { type Rule, rulesBeyond } from "../../commands/account/firewall-rules";
 import { buildReport } from "../../commands/verbs/status/report";
 import { KEPT_STATES } from "../upgrade/kept-state";
 import { commitOf } from "../upgrade/released-program";
@@ -234,6 +234,60 @@ test.each([
   const firewall = account.item(FIREWALL);
   firewall[key] = (firewall[key] as Values[]).filter(rule => rule.ports !== ports);
   expect(await account.check()).toMatchObject({ findings: [{ about: "firewall" }], blocked });
+});
+
+describe("a deny rule is never read as an allow rule", () => {
+  const deny = (ports: string, address: string) => ({
+    action: "deny",
+    protocol: "tcp",
+    ports,
+    sources: { addresses: [address] },
+  });
+  async function check(edit: (rules: Values[]) => Values[]) {
+    const account = new AccountOfState();
+    const firewall = account.item(FIREWALL);
+    firewall.inbound_rules = edit(firewall.inbound_rules as Values[]);
+    const { findings, blocked } = await account.check();
+    return { text: findings.map(({ what, todo }) => `${what}. ${todo}`).join(), blocked };
+  }
+
+  test.each(["443", "22"])("a block of one address on port %s is reported as a block", async port => {
+    const { text, blocked } = await check(rules => [...rules, deny(port, "198.51.100.9")]);
+    expect(text).toContain(`Pulumi. Added: a rule that denies inbound ${port}/tcp from 198.51.100.9.`);
+    expect(text).toContain("a separate firewall");
+    expect(text).not.toContain("`firewall`");
+    expect(blocked).toEqual([]);
+  });
+
+  test("an allow rule that was switched to deny is missing", async () => {
+    const { text, blocked } = await check(rules =>
+      rules.map(rule => ({ ...rule, action: rule.ports === "443" ? "deny" : "allow" })),
+    );
+    expect(text).toMatch(
+      /Missing: inbound 443\/tcp from [^;]*Added: a rule that denies inbound 443\/tcp [^;]*$/,
+    );
+    expect(blocked).toEqual(["port 443/tcp"]);
+  });
+
+  test("a deny rule that overrides an allow rule explains the closed path", async () => {
+    expect((await check(rules => [...rules, deny("22", "0.0.0.0/0")])).blocked).toEqual(["ssh"]);
+  });
+
+  test("a deny rule in the state is missing if the account allows its traffic instead", async () => {
+    const account = new AccountOfState();
+    const saved = account.state.find(({ id }) => id?.startsWith("d4b6"))?.outputs?.inboundRules as Values[];
+    saved.push({ action: "deny", protocol: "tcp", portRange: "443", sourceAddresses: ["198.51.100.9"] });
+    expect((await account.check()).findings).toMatchObject([
+      {
+        what: expect.stringMatching(
+          /Missing: a rule that denies inbound 443\/tcp from 198.51.100.9$/,
+        ) as string,
+      },
+    ]);
+
+    (account.item(FIREWALL).inbound_rules as Values[]).push(deny("443", "198.51.100.9"));
+    expect((await account.check()).findings).toEqual([]);
+  });
 });
 
 test("a second provider with the same token does not make the check read the configuration", async () => {

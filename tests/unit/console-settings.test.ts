@@ -71,6 +71,7 @@ describe("the API token", () => {
   test.each([
     [401, /has expired or was revoked\. Create a token(?!.*scope)/],
     [403, /needs the scope `droplet:read`/],
+    [500, /^(?!.*scope).*The request failed: GET .*: 500 /],
   ])("the status %d is explained", async (status, warning) => {
     const details = `GET https://api.digitalocean.com/v2/droplets: ${status} (request "1") refused`;
     const getDroplets = () => {

@@ -38,6 +38,8 @@ export async function checkAccount(api: Api, wanted: Wanted, tag?: string): Prom
   const { status, body } = await api.request("GET", "account");
   if (status === 401) return [{ what: TOKEN_EXPIRED, todo: RENEW_TOKEN }];
 
+  if (status >= 300 && status !== 403) return [unanswered("the account", status)];
+
   const account = body.account as Account | undefined;
   const [scopeChecks, availabilityChecks] = await Promise.all([
     checkScopes(api, wanted),
@@ -60,6 +62,13 @@ export async function checkAccount(api: Api, wanted: Wanted, tag?: string): Prom
   ];
 }
 
+function unanswered(subject: string, status: number): Check {
+  return {
+    what: `DigitalOcean responded with ${status}, so ${subject} could not be checked`,
+    todo: "Check https://status.digitalocean.com, and run `digitalocean-swarm doctor` again later",
+  };
+}
+
 /**
  * Checks the token's create scopes by sending empty POST requests. These create nothing: the API responds with 403 if the
  * token lacks the scope, and otherwise rejects the request as incomplete.
@@ -72,6 +81,9 @@ async function checkScopes(api: Api, { extras }: Wanted): Promise<Check[]> {
   );
 
   const forbidden = responses.filter(([, status]) => status === 403).map(([scope]) => scope);
+  const [, failure] = responses.find(([, status]) => status === 429 || status >= 500) ?? [];
+  if (forbidden.length === 0 && failure) return [unanswered("the token's permissions", failure)];
+
   return forbidden.length === 0
     ? [{ what: "the token may create all resources of the cluster" }]
     : [

@@ -1,9 +1,8 @@
 import type { Check } from "../../../components/account/checks";
-import { Api } from "../../common/api";
+import { NoAccount, withAccount } from "../../account/cluster-account";
 import { EXIT_PROBLEM, type Json, show } from "../../common/print";
 import { CommandFailed } from "../../common/process";
 import { inspectCluster } from "../../inspect/inspect";
-import { apiLoginOf } from "../../pulumi/api-login";
 import type { Source } from "../../pulumi/cli";
 import type { Cluster } from "../../pulumi/cluster";
 import { readConfig } from "../../pulumi/config";
@@ -51,8 +50,8 @@ async function doctor(source: Source, options: DoctorOptions): Promise<Check[]> 
 /** Checks a Pulumi stack's DigitalOcean account, this machine's SSH access, and the cluster if it exists. */
 async function checkStack(source: Source, { config, address }: DoctorOptions): Promise<Check[]> {
   const values = await readConfig(source, config);
+  const readValues = () => Promise.resolve(values);
   const wanted = wantedBy(settingsOf(values));
-  const { token, endpoint } = apiLoginOf(values.entries);
   // With only a configuration file, there is no Pulumi stack to read.
   const stack =
     config !== undefined && source.outputs === undefined
@@ -62,18 +61,15 @@ async function checkStack(source: Source, { config, address }: DoctorOptions): P
   // There are no outputs until `pulumi up` has created a cluster.
   const cluster = Object.keys(stack.outputs).length > 0 ? clusterWithStacks(stack) : undefined;
   // An existing cluster needs no new droplets, so the account's limits do not matter.
-  const account: Check[] = token
-    ? await checkAccount(
-        new Api(token, endpoint),
-        cluster ? { ...wanted, droplets: 0 } : wanted,
-        cluster ? undefined : clusterTags(stack.state)[0],
-      )
-    : [
-        {
-          what: "there is no API token",
-          todo: "Run `pulumi config set --secret digitalocean:token`, which prompts for the token",
-        },
-      ];
+  const query = { state: stack.state, readConfig: readValues, isForNextDeployment: true };
+  const account = await withAccount(query, ({ api }) =>
+    cluster
+      ? checkAccount(api, { ...wanted, droplets: 0 })
+      : checkAccount(api, wanted, clusterTags(stack.state)[0]),
+  ).catch((error: unknown): Check[] => {
+    if (!(error instanceof NoAccount)) throw error;
+    return [{ what: error.what, todo: error.todo }];
+  });
 
   return [
     ...account,
@@ -82,9 +78,9 @@ async function checkStack(source: Source, { config, address }: DoctorOptions): P
     ...(cluster
       ? await checkCluster(
           cluster,
-          await accountChecker(cluster, stack.state, {
-            readConfig: () => Promise.resolve(values),
-            readState: async () => (await readStack(source)).state,
+          await accountChecker(cluster, stack, {
+            readConfig: readValues,
+            readStack: () => readStack(source),
           })(),
         )
       : []),

@@ -7,14 +7,15 @@ import { generatePrivateKey, type PrivateKey } from "sshpk";
 import { swarmPorts } from "../../../components/network/ports";
 import { parseDaemon } from "../../../components/nodes/daemon";
 import { userData } from "../../../components/nodes/user-data";
-import { Api } from "../../common/api";
+import { withAccount } from "../../account/cluster-account";
+import type { Api } from "../../common/api";
 import { type Json, report as toStderr, show } from "../../common/print";
 import { CommandFailed, interruptible, messageOf } from "../../common/process";
-import { apiLoginOf } from "../../pulumi/api-login";
 import type { Source } from "../../pulumi/cli";
 import type { Cluster } from "../../pulumi/cluster";
 import { readConfig } from "../../pulumi/config";
 import { settingsOf } from "../../pulumi/settings";
+import { readStack } from "../../pulumi/state";
 import { Ssh } from "../../remote/ssh";
 import { Droplets } from "./droplets";
 
@@ -156,8 +157,11 @@ export async function main(source: Source, { region, config, ...options }: Json 
   const values = await readConfig(source, config);
   const imageRegion = region ?? settingsOf(values).region;
   if (imageRegion === undefined) throw new CommandFailed("the configuration has no region: add `--region`");
-  const { token = "", endpoint } = apiLoginOf(values.entries);
-  const api = new Api(token, endpoint);
-  const image = await makeImage(api, { ...options, region: imageRegion }, toStderr);
+
+  // With a configuration file, there is no Pulumi stack to read.
+  const state = config === undefined ? (await readStack({ stack: source.stack })).state : [];
+  const image = await withAccount({ state, readConfig: () => Promise.resolve(values) }, ({ api }) =>
+    makeImage(api, { ...options, region: imageRegion }, toStderr),
+  );
   show(options, image, ({ id, name }) => `${name} is ready: set a pool's \`image\` to "${id}"\n`);
 }

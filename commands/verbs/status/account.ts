@@ -6,57 +6,114 @@
  */
 import { otherVpcProblem, removedTagMessage } from "../../../components/account/checks";
 import { outagesOf } from "../../../components/account/outages";
+import { withNewToken } from "../../../components/common/advice";
 import type { Problem } from "../../../components/common/problem";
 import { clusterIn, type LastCluster } from "../../../components/last-state/cluster";
 import { byUrn, LastState } from "../../../components/last-state/state";
 import { reattachAdvice } from "../../../components/nodes/missing-volumes";
-import type { Api } from "../../common/api";
+import { type Account, NoAccount, withAccount } from "../../account/cluster-account";
+import type { Api, ApiLimits } from "../../common/api";
+import { CommandFailed } from "../../common/process";
 import type { Cluster } from "../../pulumi/cluster";
 import type { Config } from "../../pulumi/config";
-import type { StateResource } from "../../pulumi/state";
+import { componentOf } from "../../pulumi/current-cluster";
+import { DROPLET, type Stack, type StateResource } from "../../pulumi/state";
 import type { AccountView } from "./account-view";
 import type { Finding } from "./advice";
 import { REFRESH, type Surroundings } from "./drift/difference";
 import { type Drift, findDrift } from "./drift/drift";
-import { withWorkingToken } from "./tokens";
+import { checkLeftovers, type LeftoverReport } from "./leftovers";
 
 const NEW_IP_ADVICE =
   "Run `pulumi refresh --target '**:ReservedIp::*'`, then `pulumi up`, which creates a new reserved IP. Point your DNS records to the new address";
 
-/** How often `status --watch` looks for drift, in ms. Each look takes several of a token's 5,000 requests an hour. */
+const EXPIRED_IN_STATE: Problem = {
+  about: "token",
+  what: "Pulumi's state still has an API token that has expired or was revoked, so a refresh or a destroy fails",
+  todo: "Deploy once, which stores the new token. Until then, a refresh needs the flag `--run-program`",
+};
+
+/** The report on the swarm waits for the account, and is needed most while DigitalOcean has an outage. */
+const LIMITS: ApiLimits = { retries: 1, seconds: 12 };
+
+/**
+ * How often `status --watch` looks for drift and leftovers, in ms. Each look takes several of a token's 5,000 requests an
+ * hour.
+ */
 const DRIFT_INTERVAL_MS = 60_000;
 
-type DriftFinder = (surroundings: Surroundings) => Promise<Drift>;
+type DriftFinder = (surroundings: Surroundings) => Promise<readonly [Drift, LeftoverReport]>;
 
 /** Reads what `status` needs from Pulumi only in some cases. */
 export interface PulumiReaders {
   readonly readConfig: () => Promise<Config>;
-  readonly readState: () => Promise<readonly StateResource[]>;
+  readonly readStack: () => Promise<Stack>;
 }
 
 /**
  * Returns a function that compares the DigitalOcean account with Pulumi's state. Without a state, the function reports
- * no problems.
+ * no problems. If the account cannot be read in time, `unasked` in the result says why.
  */
 export function accountChecker(
   cluster: Cluster,
-  firstState: readonly StateResource[],
-  { readConfig, readState }: PulumiReaders,
+  firstStack: Stack,
+  readers: PulumiReaders,
 ): () => Promise<AccountView> {
+  const tag = componentOf(cluster, firstStack.state)?.outputs?.tag as string | undefined;
   // `status --watch` calls the function repeatedly, and keeps what it has read.
-  let state = firstState;
+  let stack = firstStack;
   let config: Promise<Config> | undefined;
-  let last: { readonly drift: Drift; readonly time: number } | undefined;
+  let last: { readonly found: Awaited<ReturnType<DriftFinder>>; readonly time: number } | undefined;
+  const readConfig = () => (config ??= readers.readConfig());
 
-  const recentDrift: DriftFinder = async surroundings => {
-    if (last && Date.now() - last.time < DRIFT_INTERVAL_MS) return last.drift;
-    const drift = await findDrift(cluster, state, async () => (state = await readState()), surroundings);
-    last = { drift, time: Date.now() };
-    return drift;
+  async function recentDrift(account: Account, surroundings: Surroundings): ReturnType<DriftFinder> {
+    if (last && Date.now() - last.time < DRIFT_INTERVAL_MS) return last.found;
+
+    // Each check reads the state after its own requests, so the two checks cannot share a read.
+    const readAgain = async () => (stack = await readers.readStack());
+    const found = await Promise.all([
+      findDrift(cluster, stack.state, async () => (await readAgain()).state, surroundings),
+      checkLeftovers(account, tag, stack, readAgain),
+    ]);
+    last = { found, time: Date.now() };
+    return found;
+  }
+
+  async function inspect(account: Account): Promise<AccountView> {
+    const view = await compareAccount(
+      cluster,
+      stack.state,
+      surroundings => recentDrift(account, surroundings),
+      account,
+    );
+    if (!account.hasNewToken) return view;
+
+    const findings = view.findings.map(problem => ({ ...problem, todo: withNewToken(problem.todo) }));
+    return { ...view, hasNewToken: true, findings: [...findings, EXPIRED_IN_STATE] };
+  }
+
+  return async () => {
+    if (stack.state.length === 0) return { findings: [] };
+    const query = { state: stack.state, tag, readConfig, limits: LIMITS };
+    const view = await withAccount(query, inspect).catch(uncheckedAccount);
+    return { ...view, deploying: [firstStack, stack].flatMap(dropletsOfDeployment) };
   };
-  const inspect = (api: Api) => compareAccount(cluster, state, recentDrift, api);
-  return async () =>
-    state.length === 0 ? { findings: [] } : withWorkingToken(state, () => (config ??= readConfig()), inspect);
+}
+
+function uncheckedAccount(error: unknown): AccountView {
+  if (!(error instanceof CommandFailed)) throw error;
+  if (!(error instanceof NoAccount)) return { findings: [], unasked: error.message };
+
+  const { kind, what, todo } = error;
+  return { findings: kind === "expired" ? [{ about: "token", what, todo }] : [], unasked: what };
+}
+
+/** Returns the names of the stack's droplets, including those being created, if a deployment has not ended. */
+function dropletsOfDeployment({ state, pending = [] }: Stack): string[] {
+  if (pending.length === 0) return [];
+  return [...state, ...pending]
+    .filter(({ type }) => type === DROPLET)
+    .map(({ inputs, outputs }) => String(outputs?.name ?? inputs?.name));
 }
 
 /**
@@ -68,8 +125,9 @@ async function compareAccount(
   cluster: Cluster,
   resources: readonly StateResource[],
   driftIn: DriftFinder,
-  api: Api,
+  account: Account,
 ): Promise<AccountView> {
+  const { api } = account;
   const state = new LastState(byUrn(resources));
   // Find the cluster in the state, and its droplets in the account.
   const [name] =
@@ -81,15 +139,13 @@ async function compareAccount(
   const saved = clusterIn(state, name);
   const ids = new Set(cluster.nodes.map(({ dropletId }) => dropletId));
   const droplets = new Map(
-    (await api.droplets()).filter(({ id }) => ids.has(id)).map(droplet => [droplet.id, droplet]),
+    (await account.droplets()).filter(({ id }) => ids.has(id)).map(droplet => [droplet.id, droplet]),
   );
   const nodes = cluster.nodes.map(node => ({ ...node, droplet: droplets.get(node.dropletId ?? "") }));
   const outages = outagesOf(
     nodes,
     nodes.filter(({ role }) => role === "manager"),
   );
-  // The token may belong to another account, in which all other resources would seem deleted too.
-  if (droplets.size === 0) return { findings: outages, running: [] };
 
   // Check each droplet's VPC and block volumes.
   const [clusterVpcId] = cluster.nodes.flatMap(({ dropletId = "" }) => droplets.get(dropletId)?.vpcId ?? []);
@@ -126,7 +182,7 @@ async function compareAccount(
   };
 
   const deletedDroplets = nodes.flatMap(({ droplet, dropletId = "" }) => (droplet ? [] : dropletId));
-  const [drift, ...others] = await Promise.all([
+  const [[drift, { leftovers, notes, unchecked }], ...others] = await Promise.all([
     driftIn({ api, deletedDroplets, sshPort: cluster.port }),
     reservedIpProblems(saved, api, droplets),
     ...nodeProblems,
@@ -135,7 +191,9 @@ async function compareAccount(
     running: nodes.filter(({ droplet }) => droplet?.status === "active").map(node => node.name),
     findings: [...outages, ...(untagged.length > 0 ? [tagProblem] : []), ...drift.problems, ...others.flat()],
     blocked: drift.blocked,
-    unchecked: drift.unchecked,
+    leftovers,
+    notes,
+    unchecked: [...drift.unchecked, ...unchecked],
   };
 }
 

@@ -1,7 +1,5 @@
 /** Finds a cluster's problems by comparing the stack's outputs with the inspected swarm and hosts. */
-import { hostnameOf } from "../../inspect/facts";
 import type { ClusterView } from "../../inspect/inspect";
-import { rejoinedListing } from "../../inspect/membership";
 import { partialRollbackProblems } from "../../inspect/releases";
 import type { SwarmView } from "../../inspect/swarm";
 import type { Cluster } from "../../pulumi/cluster";
@@ -16,10 +14,11 @@ import { nodeProblem } from "./nodes";
 import { sshOutageProblems } from "./outages";
 import { outageProblem, withSafeRestarts } from "./quorum";
 import { failedCheckProblems, killedProcessProblems, missingStackProblems } from "./services";
+import { leftoverProblems, undeclaredNodeNotes, undeclaredNodeProblems } from "./undeclared-nodes";
 
 /** The problems of a cluster, and the notes that do not make the cluster unhealthy. */
 export interface Diagnosis {
-  /** The account's problems come first, then those of the swarm as a whole, of the nodes and of the services. */
+  /** The account's problems come first, then those of the swarm as a whole, of the nodes and of the services. Leftovers come last. */
   readonly problems: readonly Finding[];
   readonly notes: readonly Finding[];
 }
@@ -38,7 +37,10 @@ export function diagnoseCluster(
 ): Diagnosis {
   const evidence = new Evidence(cluster, inspection, account);
   const unreachable = sshOutageProblems(evidence);
-  if (unreachable) return { problems: [...account.findings, ...unreachable], notes: [] };
+  const leftovers = leftoverProblems(evidence);
+  const accountNotes = account.notes ?? [];
+  if (unreachable)
+    return { problems: [...account.findings, ...unreachable, ...leftovers], notes: accountNotes };
 
   // Find the one problem of each failed node first. Its symptoms need no report.
   const { swarm } = evidence;
@@ -65,9 +67,12 @@ export function diagnoseCluster(
   });
 
   const withOrder = (finding: Finding) => withObstacles(finding, evidence, failures);
+  const swarmNotes = swarm
+    ? [...outdatedTokenNotes(cluster, swarm), ...undeclaredNodeNotes(evidence, swarm)]
+    : [];
   return {
-    problems: withSafeRestarts(problems, evidence).map(withOrder),
-    notes: swarm ? outdatedTokenNotes(cluster, swarm).map(withOrder) : [],
+    problems: [...withSafeRestarts(problems, evidence).map(withOrder), ...leftovers],
+    notes: [...swarmNotes.map(withOrder), ...accountNotes],
   };
 }
 
@@ -196,43 +201,4 @@ function wrongHostnameProblems({ nodes }: Cluster, swarm: SwarmView): Finding[] 
       ...restartDocker(name),
     };
   });
-}
-
-/** Finds swarm nodes that the Pulumi program does not declare, except the entries of hosts that have rejoined. */
-function undeclaredNodeProblems(evidence: Evidence, swarm: SwarmView): Finding[] {
-  const { nodes } = evidence.cluster;
-  const declaredIds = new Set(nodes.map(({ nodeId }) => nodeId));
-  // A host leaves an entry behind each time that it rejoins.
-  const rejoined = new Set(
-    nodes.flatMap(node => rejoinedListing(node, swarm, evidence.host(node.name))?.hostname ?? []),
-  );
-  return swarm.nodes
-    .filter(node => !declaredIds.has(node.ID) && !rejoined.has(hostnameOf(node)))
-    .map(node => {
-      const about = hostnameOf(node);
-      // `holdsNode` marks the data that would be lost with the node.
-      const dataNames = swarm.data.copies
-        .filter(copy => copy.nodeId === node.ID && copy.holdsNode)
-        .map(({ name }) => name);
-      if (dataNames[0] !== undefined)
-        return {
-          about,
-          what: `${about} is no longer in the program, and has data: ${dataNames.join(", ")}`,
-          todo: `Move the data, as in \`digitalocean-swarm volumes move ${dataNames[0]} NODE\`, then deploy`,
-        };
-      const wasAddedByDeployment = node.Spec.Labels?.["digitalocean-swarm.node"] !== undefined;
-      if (wasAddedByDeployment)
-        return {
-          about,
-          what: `${about} is in the swarm (${node.Status.State}), but not in the stack's outputs: a deployment has not finished`,
-          todo: "Deploy again to finish that deployment. If the node is still reported afterwards, set `swarm.reconcile` to another value",
-        };
-
-      const remove = `docker node rm --force ${node.ID}`;
-      return {
-        about,
-        what: `${about} is in the swarm (${node.Status.State}, ID ${node.ID}), but not in the program`,
-        todo: `If nobody needs this node or its volumes, remove the node: \`${node.Spec.Role === "manager" ? `docker node demote ${node.ID} && ${remove}` : remove}\` on a manager`,
-      };
-    });
 }

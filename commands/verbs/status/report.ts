@@ -78,7 +78,7 @@ export interface StatusReport {
   readonly snapshots?: string;
   readonly backsUp?: SwarmView["backsUp"];
   readonly findings: readonly Problem[];
-  /** Outputs of the stack that are outdated. They do not affect `healthy`. */
+  /** Outdated outputs of the stack, rules of `access allow`, and what a deployment is working on. They do not affect `healthy`. */
   readonly notes: readonly Problem[];
   /** The checks of the nodes' networks and of single resources that could not run, and why. They do not affect `healthy`. */
   readonly unchecked: readonly string[];
@@ -225,6 +225,8 @@ export function formatReport(report: StatusReport, now = new Date()): string {
   ]);
 
   const notes = reachabilityProblems(report).filter(({ mayBeMeant }) => mayBeMeant);
+  const hasWarnings = notes.length + files.warnings.length + placement.length > 0;
+  const nothingIsWrong = `Nothing ${hasWarnings ? "else " : ""}is wrong`;
   const head = ["NODE", "ROLE", "STATE", "AVAILABILITY", "ENGINE", "DISK", "MEMORY", "CERTIFICATE"];
   return [
     summaryLine(report, now),
@@ -258,7 +260,11 @@ export function formatReport(report: StatusReport, now = new Date()): string {
     ...(placement.length > 0 ? ["Warning: replicas share a node.", ...placement.map(paragraphOf), ""] : []),
     ...(notes.length > 0 ? ["If a site does not answer:", ...notes.map(paragraphOf), ""] : []),
     ...(findings.length === 0
-      ? [`Nothing ${notes.length + files.warnings.length + placement.length > 0 ? "else " : ""}is wrong.`]
+      ? [
+          report.unasked
+            ? `${nothingIsWrong} in the swarm, but the account is unchecked.`
+            : `${nothingIsWrong}.`,
+        ]
       : [
           findings.length === 1 ? "One thing is wrong:" : `${findings.length} things are wrong:`,
           ...findings.map(paragraphOf),

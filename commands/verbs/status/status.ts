@@ -20,24 +20,24 @@ const REDRAW_MS = 5000;
 export async function main(source: Source, options: Json & { readonly watch?: boolean }): Promise<void> {
   const stack = await readStack(source);
   const cluster = clusterWithStacks(stack);
-  const inspectAccount = accountChecker(cluster, stack.state, {
+  const inspectAccount = accountChecker(cluster, stack, {
     readConfig: () => readConfig(source),
-    readState: async () => (await readStack(source)).state,
+    readStack: () => readStack(source),
   });
   await Ssh.within(cluster, async ssh => {
     ssh.advisesAccess = false;
     do {
       let urls: ReturnType<typeof checkUrls> | undefined;
-      const [inspection, account] = await Promise.all([
-        inspectCluster(cluster, ssh, {
+      const inspectSwarm = async () => {
+        const inspection = await inspectCluster(cluster, ssh, {
           checksAssets: true,
           onSwarm: swarm => {
             urls = checkUrls(cluster, swarm);
           },
-        }),
-        inspectAccount(),
-      ]);
-      const ports = await checkPorts(cluster, inspection);
+        });
+        return { inspection, ports: await checkPorts(cluster, inspection) };
+      };
+      const [{ inspection, ports }, account] = await Promise.all([inspectSwarm(), inspectAccount()]);
       const report = buildReport(cluster, inspection, new Date(), account, ports, await urls);
       // Clear the screen only once the new report is ready, so that the previous report stays visible until then.
       if (options.watch && !options.json) print("\u001b[2J\u001b[H");

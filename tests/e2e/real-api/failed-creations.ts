@@ -112,12 +112,12 @@ async function balancer(world: World): Promise<void> {
   await world.lab.behave({ balancersFail: true });
   await timeOutNextCreation(world, "load_balancers");
   assert.match(await deployFails(world), /must be unique[^]*orphans/);
-  const [, orphan] = /\/v2\/(load_balancers\/\S+)/.exec(await command(world, "orphans", 1)) ?? [];
-  await ask(world, "DELETE", String(orphan));
+  const [, orphan] = /load balancer \S+ \((\S+)\)/.exec(await command(world, "orphans")) ?? [];
+  await ask(world, "DELETE", `load_balancers/${orphan}`);
   row(
     "504 after a load balancer was created",
     "fails with advice",
-    "`orphans`, its command, `deploy`",
+    "`orphans`, delete the load balancer, `deploy`",
     "nothing",
   );
 

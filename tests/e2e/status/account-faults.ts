@@ -1,6 +1,10 @@
 /** Faults in the DigitalOcean account. */
 import * as assert from "node:assert/strict";
 
+import execa from "execa";
+
+import { DEFAULT_IMAGE } from "../../../components/nodes/args";
+import { CliDriver } from "../../../lab/drivers/cli";
 import { ask, askToAct } from "../clients/account-api";
 import { command, startCommand } from "../clients/commands";
 import { hasFile } from "../fixtures/data";
@@ -37,6 +41,45 @@ const EDITS = casesOf({
       /Added: inbound 1-65535\/tcp from 0.0.0.0\/0, ::\/0\./,
     ],
     ...BY_PULUMI,
+  },
+
+  "address-denied": {
+    inject: ({ world }) =>
+      editFirewall(world, rules => ({
+        ...rules,
+        inbound_rules: [
+          ...rules.inbound_rules,
+          { action: "deny", protocol: "tcp", ports: "22", sources: { addresses: ["198.51.100.9"] } },
+        ],
+      })),
+    says: [/Added: a rule that denies inbound 22\/tcp from 198.51.100.9\./, /a separate firewall/],
+    ...BY_PULUMI,
+  },
+
+  leftovers: {
+    async inject({ world }) {
+      const { firewall } = await ask<{ firewall: object }>(
+        world,
+        "GET",
+        `firewalls/${world.output("firewallId")}`,
+      );
+      await ask(world, "POST", "firewalls", { ...firewall, name: "swarm-1111111" });
+      const droplet = {
+        region: "fra1",
+        size: "s-1vcpu-1gb",
+        image: DEFAULT_IMAGE,
+        tags: [world.output("tag")],
+      };
+      await ask(world, "POST", "droplets", { ...droplet, name: world.node("manager-0").hostname });
+    },
+    says: [/the droplet swarm-manager-0-\w+ \(\d+\) .* is billed/, /the firewall swarm-1111111 is a copy/],
+    problems: 2,
+    async follow({ world }) {
+      assert.ok(world.driver instanceof CliDriver);
+      const commands = (await command(world, "orphans", 1)).match(/^.*curl -X DELETE.*$/gm) ?? [];
+      assert.equal(commands.length, 2);
+      for (const line of commands) await execa("bash", ["-c", line], world.driver.place);
+    },
   },
 
   "balancer-edited": {

@@ -5,6 +5,7 @@ import { ask } from "../clients/account-api";
 import type { World } from "../runner/world";
 
 interface Rule {
+  readonly action?: string;
   readonly protocol: string;
   readonly ports: string;
 }

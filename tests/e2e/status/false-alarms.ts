@@ -5,6 +5,7 @@ import { command } from "../clients/commands";
 import { write } from "../fixtures/data";
 import { DOMAIN, server } from "../ingress/app";
 import { say } from "../runner/make-world";
+import { workers } from "../scenarios/cluster/configs";
 import type { Cases } from "./cases";
 import { type Cluster, DATABASE, shopWith, THREE_NODES } from "./cluster";
 import { editFirewall } from "./console";
@@ -40,7 +41,14 @@ export const FALSE_ALARMS: Cases = {
 
   async "access-allowed"(cluster) {
     await command(cluster.world, "access allow 192.0.2.7");
-    await cluster.isClean().finally(() => command(cluster.world, "access revoke"));
+    const printed = await cluster.isClean().finally(() => command(cluster.world, "access revoke"));
+    assert.match(printed, /Note: SSH is open to 192.0.2.7 .* ago/);
+  },
+
+  async "api-down"(cluster) {
+    await cluster.world.lab.setFault({ method: "GET", path: "^/v2/", status: 503, times: 1000 });
+    const printed = await cluster.status(0).finally(() => cluster.world.lab.clearFaults());
+    assert.match(printed, /shop_web[^]*503[^]*is wrong in the swarm, but the account is unchecked/);
   },
 
   async "certificate-renewed"(cluster) {
@@ -72,14 +80,22 @@ export const FALSE_ALARMS: Cases = {
       ingress: { domain: DOMAIN, records: ["@", "*", `host-${change}`] },
       stacks: shopWith({ ...DATABASE, web }),
     });
-    const progress = { hasEnded: false };
-    const ended = Promise.allSettled([deployment]).then(() => (progress.hasEnded = true));
+    await staysCleanDuring(cluster, deployment);
+  },
 
-    try {
-      while (!progress.hasEnded) await cluster.isClean();
-    } finally {
-      await ended;
-    }
-    await deployment;
+  async "node-added-and-removed"(cluster) {
+    for (const count of [3, 2]) await staysCleanDuring(cluster, cluster.deploy({ workers: workers(count) }));
   },
 };
+
+async function staysCleanDuring(cluster: Cluster, deployment: Promise<unknown>): Promise<void> {
+  const progress = { hasEnded: false };
+  const ended = Promise.allSettled([deployment]).then(() => (progress.hasEnded = true));
+
+  try {
+    while (!progress.hasEnded) await cluster.isClean();
+  } finally {
+    await ended;
+  }
+  await deployment;
+}

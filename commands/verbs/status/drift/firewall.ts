@@ -2,8 +2,24 @@
 import type { types } from "@pulumi/digitalocean";
 
 import { GOSSIP_PORT } from "../../../../components/network/ports";
-import { changed, changesBetween, type Comparison, deleted, type Path, REFRESH } from "./difference";
-import { portsOf, type Rule, rulesBeyond, trafficOf } from "./firewall-rules";
+import {
+  isBlocked,
+  isDeny,
+  portsOf,
+  type Rule,
+  rulesBeyond,
+  trafficOf,
+} from "../../../account/firewall-rules";
+import { type ApiFirewall, rulesOf } from "../../../account/firewalls";
+import {
+  changed,
+  type Changes,
+  changesBetween,
+  type Comparison,
+  deleted,
+  type Path,
+  REFRESH,
+} from "./difference";
 
 interface SavedFirewall {
   readonly id: string;
@@ -14,29 +30,11 @@ interface SavedFirewall {
   readonly outboundRules?: readonly types.output.FirewallOutboundRule[] | null;
 }
 
-interface ApiRule {
-  readonly protocol: string;
-  readonly ports?: string;
-  readonly sources?: ApiPeers;
-  readonly destinations?: ApiPeers;
-}
-
-interface ApiPeers {
-  readonly addresses?: readonly string[];
-  readonly tags?: readonly string[];
-  readonly droplet_ids?: readonly number[];
-  readonly load_balancer_uids?: readonly string[];
-  readonly kubernetes_ids?: readonly string[];
-}
-
-interface ApiFirewall {
-  readonly tags?: readonly string[] | null;
-  readonly droplet_ids?: readonly number[] | null;
-  readonly inbound_rules?: readonly ApiRule[] | null;
-  readonly outbound_rules?: readonly ApiRule[] | null;
-}
-
-const UNDO = `${REFRESH}, which undoes these changes. To keep a rule, first add the rule to \`firewall\` in the configuration`;
+const UNDO = `${REFRESH}, which undoes these changes`;
+const KEEP_ALLOW_RULE =
+  "To keep a rule that allows traffic, first add the rule to `firewall` in the configuration";
+const KEEP_DENY_RULE =
+  "To keep a rule that denies traffic, first copy the rule to a separate firewall for the same droplets. The configuration has only rules that allow traffic";
 
 /** Compares the firewall that protects the cluster's droplets. */
 export const compareClusterFirewall: Comparison<SavedFirewall> = async (
@@ -59,19 +57,26 @@ export const compareClusterFirewall: Comparison<SavedFirewall> = async (
 /** Compares the firewall that opens the proxy's ports. */
 export const compareIngressFirewall: Comparison<SavedFirewall> = async (saved, { api, deletedDroplets }) => {
   const actual = await api.find<ApiFirewall>(`firewalls/${saved.id}`, "firewall");
-  return actual
-    ? differenceOf(saved, actual, deletedDroplets, ["urls"])
-    : deleted(`the firewall ${saved.name}`, ["urls"]);
+  if (!actual) return deleted(`the firewall ${saved.name}`, ["urls"]);
+
+  const isClosed =
+    lostRules(saved, actual).length > 0 || targetChanges(saved, actual, deletedDroplets).missing.length > 0;
+  return differenceOf(saved, actual, deletedDroplets, isClosed ? ["urls"] : []);
 };
+
+/** Returns the allow rules of the state that the firewall lacks, or that one of its deny rules overrides. */
+function lostRules(saved: SavedFirewall, actual: ApiFirewall): Rule[] {
+  const actualRules = rulesOf(actual);
+  return rulesInState(saved).filter(
+    rule => !isDeny(rule) && (rulesBeyond([rule], actualRules).length > 0 || isBlocked(rule, actualRules)),
+  );
+}
 
 /** Returns the paths that need a rule which the cluster's firewall has lost. */
 function blockedPaths(saved: SavedFirewall, actual: ApiFirewall, sshPort: number): Path[] {
-  const actualRules = rulesInAccount(actual);
-  const lostRules = rulesInState(saved).filter(
-    rule => rule.protocol !== "icmp" && rulesBeyond([rule], actualRules).length > 0,
-  );
+  return lostRules(saved, actual).flatMap((rule): Path[] => {
+    if (rule.protocol === "icmp") return [];
 
-  return lostRules.flatMap((rule): Path[] => {
     const hasPort = (port: number) => portsOf(rule).first <= port && port <= portsOf(rule).last;
     const isBetweenNodes = rule.tags?.some(tag => saved.tags?.includes(tag));
     const isOfOverlay = isBetweenNodes
@@ -84,38 +89,52 @@ function blockedPaths(saved: SavedFirewall, actual: ApiFirewall, sshPort: number
   });
 }
 
-/** @param blocks - The paths that are blocked if anything is missing. */
+/** @param blocks - The paths that the difference blocks. */
 function differenceOf(
   saved: SavedFirewall,
   actual: ApiFirewall,
   deletedDroplets: readonly string[],
   blocks: readonly Path[],
 ) {
-  // A deleted droplet leaves its firewalls, and is reported separately.
+  const targets = targetChanges(saved, actual, deletedDroplets);
+  const savedRules = rulesInState(saved);
+  const actualRules = rulesOf(actual);
+  const addedAllowRules = rulesBeyond(
+    actualRules.filter(rule => !isDeny(rule)),
+    savedRules,
+  );
+  const addedDenyRules = rulesBeyond(actualRules.filter(isDeny), savedRules);
+
+  const missing = [...targets.missing, ...rulesBeyond(savedRules, actualRules)];
+  const added = [...targets.added, ...addedAllowRules, ...addedDenyRules];
+  const steps = [
+    targets.added.length > 0 &&
+      "Give the added targets a firewall of their own, because they will lose this firewall",
+    UNDO,
+    addedAllowRules.length > 0 && KEEP_ALLOW_RULE,
+    addedDenyRules.length > 0 && KEEP_DENY_RULE,
+  ];
+  return changed(`the firewall ${saved.name}`, { missing, added }, steps.filter(Boolean).join(". "), blocks);
+}
+
+/** A deleted droplet leaves its firewalls, and is reported separately. */
+function targetChanges(
+  saved: SavedFirewall,
+  actual: ApiFirewall,
+  deletedDroplets: readonly string[],
+): Changes {
   const targetsOf = (tags?: readonly string[] | null, droplets?: readonly number[] | null) => [
     ...(tags ?? []).map(tag => `the target tag ${tag}`),
     ...(droplets ?? [])
       .filter(id => !deletedDroplets.includes(String(id)))
       .map(id => `the target droplet ${id}`),
   ];
-  const targets = changesBetween(
-    targetsOf(saved.tags, saved.dropletIds),
-    targetsOf(actual.tags, actual.droplet_ids),
-  );
-
-  const savedRules = rulesInState(saved);
-  const actualRules = rulesInAccount(actual);
-  const missing = [...targets.missing, ...rulesBeyond(savedRules, actualRules)];
-  const added = [...targets.added, ...rulesBeyond(actualRules, savedRules)];
-  const todo =
-    targets.added.length > 0
-      ? `Give the added targets a firewall of their own, because they will lose this firewall. ${UNDO}`
-      : UNDO;
-  return changed(`the firewall ${saved.name}`, { missing, added }, todo, missing.length > 0 ? blocks : []);
+  return changesBetween(targetsOf(saved.tags, saved.dropletIds), targetsOf(actual.tags, actual.droplet_ids));
 }
 
 function rulesInState({ inboundRules, outboundRules }: SavedFirewall): Rule[] {
   const inbound = (inboundRules ?? []).map((rule): Rule => ({
+    action: rule.action,
     direction: "inbound",
     protocol: rule.protocol,
     ports: rule.portRange,
@@ -126,6 +145,7 @@ function rulesInState({ inboundRules, outboundRules }: SavedFirewall): Rule[] {
     kubernetesClusters: rule.sourceKubernetesIds,
   }));
   const outbound = (outboundRules ?? []).map((rule): Rule => ({
+    action: rule.action,
     direction: "outbound",
     protocol: rule.protocol,
     ports: rule.portRange,
@@ -136,25 +156,4 @@ function rulesInState({ inboundRules, outboundRules }: SavedFirewall): Rule[] {
     kubernetesClusters: rule.destinationKubernetesIds,
   }));
   return [...inbound, ...outbound];
-}
-
-function rulesInAccount({ inbound_rules: inbound, outbound_rules: outbound }: ApiFirewall): Rule[] {
-  const ruleOf = (
-    direction: Rule["direction"],
-    { protocol, ports }: ApiRule,
-    peers: ApiPeers = {},
-  ): Rule => ({
-    direction,
-    protocol,
-    ports,
-    addresses: peers.addresses,
-    tags: peers.tags,
-    droplets: peers.droplet_ids,
-    loadBalancers: peers.load_balancer_uids,
-    kubernetesClusters: peers.kubernetes_ids,
-  });
-  return [
-    ...(inbound ?? []).map(rule => ruleOf("inbound", rule, rule.sources)),
-    ...(outbound ?? []).map(rule => ruleOf("outbound", rule, rule.destinations)),
-  ];
 }

@@ -81,8 +81,8 @@ export async function removeLost(world: World): Promise<void> {
   const orphans = await swarm(world, ["--stack", "lab", "orphans"], world.driver.place);
   assert.equal(orphans.exitCode, 1, orphans.stderr);
   assert.ok(orphans.stdout.startsWith(`${lost} (`), orphans.stdout);
-  const command = /^ {2}(curl .*)$/m.exec(orphans.stdout)?.[1];
+  const command = /^ {2}(.*curl -X DELETE .*)$/m.exec(orphans.stdout)?.[1];
   assert.ok(command, orphans.stdout);
-  await execa("bash", ["-c", command], { env: { DIGITALOCEAN_TOKEN: world.lab.token } });
+  await execa("bash", ["-c", command], world.driver.place);
   await gone(world, lost);
 }

@@ -1,8 +1,14 @@
 /** Reads from a Pulumi stack how its clusters' resources can be recognized, even after `pulumi destroy`. */
-import type { Config } from "../../pulumi/config";
-import { settingsOf } from "../../pulumi/settings";
-import { clusterTags, type StateResource } from "../../pulumi/state";
-import { wantedBy } from "../../pulumi/wanted";
+import { clusterTags, DROPLET, type Stack } from "../pulumi/state";
+import type { Wanted } from "../pulumi/wanted";
+
+/** A resource that a deployment has begun to create, and has not saved in the state. */
+interface Creation {
+  /** The resource's name in the account. */
+  readonly name: string;
+  /** When DigitalOcean created the resource that the state has under the same URN, if there is one. */
+  readonly savedCreatedAt?: string;
+}
 
 /** What a Pulumi stack knows about its resources. An undefined list is unknown, so any value may be the stack's. */
 export interface Owner {
@@ -10,15 +16,19 @@ export interface Owner {
   readonly tags: readonly string[];
   /** The IDs of all resources in the state, even those that are pending deletion, or that Pulumi only reads. */
   readonly ids: ReadonlySet<string>;
-  /** The names of the ingresses in the state. Another Pulumi stack can give the same cluster an ingress too. */
-  readonly ingressesInState: readonly string[];
+  /** The names of the droplets in the state. */
+  readonly dropletNames: readonly string[];
+  readonly creations: readonly Creation[];
   readonly clusterNames?: readonly string[];
   readonly ingressNames?: readonly string[];
   readonly regions?: readonly string[];
 }
 
-/** Takes the names and regions from the state, or else from the configuration of this package's own program. */
-export function ownerOf(state: readonly StateResource[], config: Config): Owner {
+/**
+ * Takes the names and regions from the state, or else from `settings`.
+ * @param settings - The settings of this package's own program.
+ */
+export function ownerOf({ state, pending = [] }: Stack, settings?: Pick<Wanted, "name" | "region">): Owner {
   const namesOf = (component: string) =>
     state
       .filter(({ type }) => type === `digitalocean-swarm:index:${component}`)
@@ -27,18 +37,24 @@ export function ownerOf(state: readonly StateResource[], config: Config): Owner 
     .filter(({ urn }) => urn.includes("digitalocean-swarm:index:SwarmCluster$"))
     .flatMap(({ outputs }) => (typeof outputs?.region === "string" ? outputs.region : []));
 
-  // Only this package's own program has the key `managers`. Another program may set the names in its code.
-  const allSettings = settingsOf(config);
-  const settings = allSettings.managers && wantedBy(allSettings);
   const orElse = (inState: readonly string[], configured?: string) => {
     if (inState.length > 0) return inState;
     return configured === undefined ? undefined : [configured];
   };
 
+  const creations = pending
+    .filter(({ id }) => !id)
+    .map(({ urn, inputs }) => ({
+      name: String(inputs?.name),
+      savedCreatedAt: state.find(saved => saved.urn === urn && !saved.delete)?.outputs?.createdAt as
+        string | undefined,
+    }));
+
   return {
     tags: clusterTags(state),
     ids: new Set(state.flatMap(({ id }) => id ?? [])),
-    ingressesInState: namesOf("SwarmIngress"),
+    dropletNames: state.filter(({ type }) => type === DROPLET).map(({ outputs }) => String(outputs?.name)),
+    creations,
     clusterNames: orElse(namesOf("SwarmCluster"), settings?.name),
     ingressNames: orElse(namesOf("SwarmIngress"), settings && "ingress"),
     regions: orElse(regionsInState, settings?.region),

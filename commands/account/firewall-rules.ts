@@ -1,10 +1,12 @@
-/** Compares firewall rules by the traffic that they allow, so that their order, grouping and spelling do not matter. */
+/** Compares firewall rules by the traffic that they allow or deny, so that their order, grouping and spelling do not matter. */
 import { BlockList, type IPVersion, isIP } from "node:net";
 
 const LAST_PORT = 65535;
 
 /** A firewall rule, with its sources or destinations. */
 export interface Rule {
+  /** `allow` or `deny`. A rule without an action allows. Read it with `isDeny`. */
+  readonly action?: string | null;
   readonly direction: "inbound" | "outbound";
   readonly protocol: string;
   /** A port or a range. `0`, `all` and an empty text mean all ports. */
@@ -28,30 +30,43 @@ interface AddressRange {
   readonly family: IPVersion;
 }
 
-/** Describes the parts of `rules` that allow traffic which `others` do not allow. */
+/**
+ * Returns whether a rule blocks its traffic. A deny rule wins over all allow rules, even those of another firewall:
+ * https://docs.digitalocean.com/products/networking/firewalls/how-to/configure-rules/
+ */
+export const isDeny = ({ action }: Rule): boolean => !!action && action.toLowerCase() !== "allow";
+
+/** Returns whether the deny rules among `others` block all ports of a rule for one of its peers. */
+export function isBlocked(rule: Rule, others: readonly Rule[]): boolean {
+  return peersOf(rule).some(peer => isCovered({ ...rule, action: "deny" }, peer, others));
+}
+
+/** Describes the parts of `rules` that allow traffic which `others` do not allow, or deny what `others` do not deny. */
 export function rulesBeyond(rules: readonly Rule[], others: readonly Rule[]): string[] {
   return rules.flatMap(rule => {
-    const peers = peersOf(rule).filter(peer => !isAllowed(rule, peer, others));
+    const peers = peersOf(rule).filter(peer => !isCovered(rule, peer, others));
     if (peers.length === 0) return [];
 
     const side = rule.direction === "inbound" ? "from" : "to";
-    return `${rule.direction} ${trafficOf(rule)} ${side} ${peers.map(({ text }) => text).join(", ")}`;
+    const traffic = `${rule.direction} ${trafficOf(rule)} ${side} ${peers.map(({ text }) => text).join(", ")}`;
+    return isDeny(rule) ? `a rule that denies ${traffic}` : traffic;
   });
 }
 
-/** Returns whether `others` together open all ports of a rule for one of its peers. */
-function isAllowed(rule: Rule, peer: Peer, others: readonly Rule[]): boolean {
-  const openRanges = others
+/** Returns whether `others` together take a rule's action on all its ports, for one of its peers. */
+function isCovered(rule: Rule, peer: Peer, others: readonly Rule[]): boolean {
+  const ranges = others
+    .filter(other => isDeny(other) === isDeny(rule))
     .filter(({ direction, protocol }) => direction === rule.direction && protocol === rule.protocol)
     .filter(other => peersOf(other).some(otherPeer => includes(otherPeer, peer)))
     .map(portsOf)
     .sort((range, other) => range.first - other.first);
 
   const { first, last } = portsOf(rule);
-  let firstClosed = first;
-  for (const range of openRanges)
-    if (range.first <= firstClosed) firstClosed = Math.max(firstClosed, range.last + 1);
-  return firstClosed > last;
+  let firstUncovered = first;
+  for (const range of ranges)
+    if (range.first <= firstUncovered) firstUncovered = Math.max(firstUncovered, range.last + 1);
+  return firstUncovered > last;
 }
 
 function includes(outer: Peer, inner: Peer): boolean {
