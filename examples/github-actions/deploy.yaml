@@ -59,6 +59,14 @@ jobs:
         run: |
           npm ci
           printf '%s\n' "$PWD/bin" "$PWD/node_modules/.bin" >>"$GITHUB_PATH"
+      # A job that is run again has its original commit, and would undo all later commits.
+      - name: Refuse an outdated commit
+        run: |
+          tip=$(git ls-remote --exit-code origin "$GITHUB_REF")
+          if [ "${tip%%[[:space:]]*}" != "$GITHUB_SHA" ]; then
+            echo "::error::Nothing was deployed, because ${GITHUB_SHA:0:7} is no longer the tip of $GITHUB_REF_NAME. Run the job of ${tip:0:7} instead. To go back, push a revert."
+            exit 1
+          fi
       - name: Log in to the registry
         if: env.REGISTRY != ''
         run: printenv PASSWORD | docker login "$REGISTRY" --username "$GITHUB_ACTOR" --password-stdin

@@ -6,8 +6,9 @@ import * as path from "node:path";
 import execa from "execa";
 import { parse, stringify } from "yaml";
 
+import { messageOf } from "../../../../lab/engine/errors";
 import { pack } from "../../../package/consumer";
-import { limitDroplets } from "../../clients/account-api";
+import { ask, limitDroplets } from "../../clients/account-api";
 import { ownAddress } from "../../clients/reader";
 import { pageAt } from "../../clients/traffic";
 import { fromAddress, isSshOpen } from "../../fixtures/other-address";
@@ -21,6 +22,7 @@ const SECRETS: Readonly<Record<string, string>> = { GITHUB_TOKEN: "lab", PULUMI_
 
 type Env = Readonly<Record<string, string>>;
 interface Step {
+  readonly if?: string;
   readonly run?: string;
   readonly env?: Env;
 }
@@ -89,6 +91,14 @@ async function deployFromRunners(team: Team, outside: Outside): Promise<void> {
   assert.match(await team.job("up", "192.0.2.12", host), /^Resources:\n +\d+ unchanged$/m);
   assert.equal(await builds(), 0);
 
+  const firewalls = async () =>
+    (await ask<{ firewalls: unknown[] }>(team.world, "GET", "firewalls")).firewalls;
+  const before = await firewalls();
+  const outdated = await team.outdatedJob("192.0.2.13", async () =>
+    assert.deepEqual(await firewalls(), before),
+  );
+  assert.match(outdated, /^::error::Nothing was deployed, because \w{7} is no longer the tip of main/m);
+
   await team.shell("git revert --no-edit HEAD && pulumi up --yes");
   assert.deepEqual([await page(), await builds()], ["onemigrated one\nmigrated two\nmigrated one\n", 0]);
 }
@@ -98,7 +108,7 @@ class Team {
   public readonly dir: string;
 
   public constructor(
-    private readonly world: World,
+    public readonly world: World,
     private readonly outside: Outside,
   ) {
     this.dir = fs.mkdtempSync(path.join(world.dir, "team-"));
@@ -132,7 +142,8 @@ class Team {
     for (const [name, text] of Object.entries(APP))
       fs.writeFileSync(path.join(this.dir, "own/app", name), text);
     fs.writeFileSync(path.join(this.dir, "own/deploy/Pulumi.prod.yaml"), stringify({ config }));
-    await this.shell(`git init --quiet .. && git config user.name me && git config user.email me@example.org
+    await this
+      .shell(`git init --quiet --initial-branch main .. && git config user.name me && git config user.email me@example.org
       npm install ./*.tgz && pulumi stack init prod && echo lab | pulumi config set --secret digitalocean:token
       git add --all && git commit --quiet --message one`);
   }
@@ -164,37 +175,68 @@ class Team {
 
   /** Runs a job from an address that reaches SSH on `host` neither before nor after it. Returns the output of its steps. */
   public async job(name: keyof typeof JOBS, address: string, host: string): Promise<string> {
+    let output = "";
+    await this.withRunner(address, "HEAD", runStep =>
+      fromAddress(address, [host], async () => {
+        assert.equal(await isSshOpen(host), false, "SSH is open before the job");
+        for (const step of JOBS[name].steps) output += await runStep(step);
+        await this.world.eventually(60, "SSH to be closed", async () =>
+          assert.equal(await isSshOpen(host), false),
+        );
+      }),
+    );
+    return output;
+  }
+
+  /**
+   * Runs the job `up` of the previous commit again. Returns the error of its failed step.
+   * @param check - Runs after each step.
+   */
+  public async outdatedJob(address: string, check: () => Promise<void>): Promise<string> {
+    let failure = "";
+    await this.withRunner(address, "HEAD~", async runStep => {
+      for (const step of JOBS.up.steps) {
+        if (step.if === "always()") await runStep(step);
+        else if (!failure) failure = await runStep(step).then(() => "", messageOf);
+        await check();
+      }
+    });
+    return failure;
+  }
+
+  /** Checks out a commit of main on a new runner. `act` gets a function that runs a step, and returns its output. */
+  private async withRunner(
+    address: string,
+    revision: string,
+    act: (runStep: (step: Step) => Promise<string>) => Promise<unknown>,
+  ): Promise<void> {
     const runner = path.join(this.dir, address);
-    const [checkout, paths] = [path.join(runner, "checkout"), path.join(runner, "paths")];
-    await this.shell(`umask 002 && git clone --quiet .. '${checkout}' && echo '${runner}' >'${paths}'`);
+    const checkout = path.join(runner, "checkout");
+    const paths = path.join(runner, "paths");
+    const commit = await this.shell(`git rev-parse ${revision}`);
+    // Like actions/checkout, this moves origin/main to the job's commit.
+    await this.shell(`umask 002 && git clone --quiet .. '${checkout}' && echo '${runner}' >'${paths}'
+      cd '${checkout}' && git update-ref refs/remotes/origin/main ${commit} && git reset --quiet --hard ${commit}`);
     // This stands in for api.ipify.org.
     fs.writeFileSync(path.join(runner, "curl"), `#!/bin/sh\nprintf ${address}\n`, { mode: 0o755 });
     // Only the workflow's own login lets it push.
     await this.outside.logIn("wrong");
-    let output = "";
-    await fromAddress(address, [host], async () => {
-      assert.equal(await isSshOpen(host), false, "SSH is open before the job");
-      for (const { run, env } of JOBS[name].steps) {
-        const PATH = [...fs.readFileSync(paths, "utf8").trim().split("\n"), this.outside.env.PATH].join(":");
-        const own = {
-          REGISTRY: this.outside.server,
-          CI: "true",
-          GITHUB_ACTOR: "me",
-          GITHUB_PATH: paths,
-          PATH,
-        };
-        if (run)
-          output += await this.shell(run, path.join(checkout, DEFAULTS.run["working-directory"]), {
-            ...withSecrets({ ...ENV, ...env }),
-            ...own,
-          });
-      }
-      await this.world.eventually(60, "SSH to be closed", async () =>
-        assert.equal(await isSshOpen(host), false),
-      );
+
+    await act(async ({ run, env }) => {
+      if (!run) return "";
+      return this.shell(run, path.join(checkout, DEFAULTS.run["working-directory"]), {
+        ...withSecrets({ ...ENV, ...env }),
+        REGISTRY: this.outside.server,
+        CI: "true",
+        GITHUB_ACTOR: "me",
+        GITHUB_PATH: paths,
+        GITHUB_REF: "refs/heads/main",
+        GITHUB_REF_NAME: "main",
+        GITHUB_SHA: commit,
+        PATH: [...fs.readFileSync(paths, "utf8").trim().split("\n"), this.outside.env.PATH].join(":"),
+      });
     });
     fs.rmSync(runner, { recursive: true });
-    return output;
   }
 }
 
