@@ -5,7 +5,9 @@ import { text } from "node:stream/consumers";
 import { announceStack } from "../common/print";
 import { CommandFailed, messageOf, type Result, run } from "../common/process";
 import { prompt } from "../common/prompt";
+import { withLockAdvice } from "./lock";
 import { adviceForLogin } from "./login";
+import { adviceForPassphrase, isWrongPassphrase } from "./passphrase";
 import { userPath } from "./project-folder";
 
 /** The stack or the file that outputs are read from. */
@@ -49,11 +51,23 @@ export async function pulumi(
   });
   if (result.code === 0) return result.stdout;
 
+  const loginAdvice = adviceForLogin(result.stderr);
+  if (loginAdvice) throw new CommandFailed(loginAdvice);
+
   const advice = adviceFor(result);
+  const errors = withAdvice(result.stderr.trim(), stack);
   throw new CommandFailed(
-    adviceForLogin(result.stderr) ??
-      `\`pulumi ${args.join(" ")}\` failed${advice ? `; ${advice}` : ""}:\n${result.stderr.trim()}`.trimEnd(),
+    `\`pulumi ${args.join(" ")}\` failed${advice ? `; ${advice}` : ""}:\n${errors}`.trimEnd(),
   );
+}
+
+/**
+ * Adds advice below Pulumi's error about a lock or about a passphrase that does not fit.
+ * @param stack - The name of the Pulumi stack, unless the command has used the selected stack.
+ */
+export function withAdvice(errors: string, stack?: string): string {
+  const advice = adviceForPassphrase(errors, stack);
+  return advice ? `${errors.trimEnd()}\n${advice}` : withLockAdvice(errors);
 }
 
 /**
@@ -72,8 +86,7 @@ export async function promptIfPassphraseMissing(error: string): Promise<boolean>
 function adviceFor({ code, stderr }: Result): string | undefined {
   if (code === null)
     return "it was killed before it finished. Run `pulumi stack` to check that this machine can read the stack, and then run this command again";
-  if (stderr.includes("incorrect passphrase")) return "try again with the passphrase of this Pulumi stack";
-  if (stderr.includes("PULUMI_CONFIG_PASSPHRASE")) return NO_PASSPHRASE;
+  if (stderr.includes("PULUMI_CONFIG_PASSPHRASE") && !isWrongPassphrase(stderr)) return NO_PASSPHRASE;
   return /no (stack|(current )?project|Pulumi\.yaml)|fully qualified/i.test(stderr)
     ? "run this in the directory of the Pulumi project, and select the stack with --stack"
     : undefined;

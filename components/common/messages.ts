@@ -30,10 +30,6 @@ const PROGRAM_KINDS = [
   "phrases",
   // The names of services in the compose file, separated by spaces. The source is the stack's name in the swarm.
   "services",
-  // The update waits for the user's confirmation. See question.ts.
-  "question",
-  // The update ends before its question, because more than a release may be needed.
-  "needs-preview",
 ] as const;
 
 export type Kind = "progress" | (typeof SCRIPT_KINDS)[number] | (typeof PROGRAM_KINDS)[number];

@@ -2,7 +2,6 @@
  * A file in which the program records for `deploy` what a run was based on. Unlike a message, the file is
  * neither masked nor sent to Pulumi's backend. The CLI loads this file too, so it imports no library.
  */
-import { createHash } from "node:crypto";
 import { appendFileSync, existsSync } from "node:fs";
 import * as path from "node:path";
 
@@ -11,14 +10,12 @@ export const RECORD_VARIABLE = "DIGITALOCEAN_SWARM_RECORD";
 
 /** Times are in milliseconds since 1970. */
 export type RecordEntry =
-  /** The program has registered a resource that is not part of a release. */
-  | { readonly kind: "resource"; readonly hash: string }
   /** The program has read a file, or has looked for a missing file, or has listed a folder. */
   | { readonly kind: "file"; readonly file: string; readonly time: number }
   /** The program has read a build's files. The paths are absolute. */
   | { readonly kind: "build"; readonly context: string; readonly dockerfile?: string; readonly time: number }
-  /** A build has ended, and reads no further file. */
-  | { readonly kind: "built"; readonly time: number };
+  /** The program has compared the checkout with this commit, and has logged a warning. */
+  | { readonly kind: "checkout-warning"; readonly commit: string };
 
 export const isRecorded = (): boolean => RECORD_VARIABLE in process.env;
 
@@ -36,7 +33,3 @@ export function recordFile(file: string): void {
   recordedFiles.add(file);
   record({ kind: "file", file: path.resolve(file), time: Date.now() });
 }
-
-/** Combines the hashes of resources, whatever the order of their registration. */
-export const combinedHash = (hashes: readonly string[]): string =>
-  createHash("sha256").update(hashes.toSorted().join()).digest("hex");

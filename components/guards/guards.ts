@@ -11,7 +11,6 @@ import { stackChecks } from "../common/run";
 import { lastCluster } from "../last-state/last-cluster";
 import { lastSwarm } from "../last-state/swarm";
 import type { MissingVolume } from "../nodes/missing-volumes";
-import { requirePreview } from "../stack/preview/confirmation";
 import { surroundings } from "../surroundings/surroundings";
 import { refuseRenamedPrefix } from "../swarm/backup/prefix";
 import { missingVolumes, warnOfDroplets } from "./console-changes";
@@ -23,7 +22,6 @@ import { checkManagers } from "./lost-managers";
 import { type CheckedVolumes, checkVolumes } from "./lost-volumes";
 import { checkNewDroplets } from "./new-droplets";
 import { noteNewToken } from "./new-token";
-import { previewIfClusterChanged } from "./only-releases";
 import { refuseNewerState } from "./state-format";
 import type { Wanted } from "./wanted";
 
@@ -55,7 +53,6 @@ export async function runPreflightChecks(
   ]);
 
   const existingCluster = new ExistingCluster(name, account, last, droplets);
-  await previewIfClusterChanged(existingCluster);
   await refuseFixedSettings(wanted, existingCluster);
   await refuseRenamedPrefix(wanted.errorPrefix, name, wanted.args);
   await refuseUnguardedRemovals(name, wanted);
@@ -64,7 +61,6 @@ export async function runPreflightChecks(
   await refuseToCutEncryptedNetworks(wanted, swarm);
 
   const missing = await missingVolumes(wanted, existingCluster);
-  if (missing.length > 0) await requirePreview("a volume is missing");
   const volumes = await checkVolumes(wanted, existingCluster, missing);
   await checkNewDroplets(wanted, existingCluster);
 

@@ -51,7 +51,7 @@ export const lastState = oncePerRun(async (): Promise<LastState> => {
 });
 
 /** Returns the whole state, without decrypting its secrets. */
-export const encryptedState = oncePerRun(() => readWithRetries(stack => exportState(stack, false)));
+const encryptedState = oncePerRun(() => readWithRetries(stack => exportState(stack, false)));
 
 /**
  * Returns the remote Commands that were replaced, and that a failed `pulumi up` has not deleted yet. The engine's function

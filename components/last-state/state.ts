@@ -11,18 +11,11 @@ export interface Exported {
   readonly inputs?: Readonly<Record<string, unknown>>;
   readonly outputs?: object;
   readonly id?: string;
-  /** When an update or a refresh has last changed the resource. */
-  readonly modified?: string;
-  readonly protect?: boolean;
-  readonly taint?: boolean;
-  readonly pendingReplacement?: boolean;
-  readonly initErrors?: readonly string[];
 }
 
 /** The `deployment` that `pulumi stack export` prints. */
 export interface ExportedState {
   readonly resources?: readonly Exported[];
-  readonly pending_operations?: readonly unknown[];
 }
 
 /**

@@ -9,7 +9,6 @@ import { refuseNewerState } from "../guards/state-format";
 import { STATE_FORMAT } from "../last-state/format";
 import { hadImageStore } from "../last-state/image-store";
 import { pendingCommands } from "../last-state/read";
-import { recordOtherResources } from "../stack/preview/other-resources";
 import { surroundings } from "../surroundings/surroundings";
 import { SwarmCluster } from "../swarm-cluster";
 import { createApplications } from "./applications";
@@ -50,7 +49,6 @@ export interface ProgramOptions {
  */
 export async function swarmFromConfig(options: ProgramOptions = {}): Promise<Record<string, unknown>> {
   skipUnusedTraces();
-  recordOtherResources();
   // In a unit test, this call completes the mocks before the last state is read.
   surroundings();
   // Check the state's format before reading the configuration, which may have keys that only a newer version knows.

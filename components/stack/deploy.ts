@@ -12,7 +12,6 @@ import { deployCommandLine } from "./deploy-command";
 import { closeLogins, logInEarly, usableLogins } from "./early-logins";
 import { saveMounts } from "./mounts";
 import type { Plan } from "./plan";
-import { confirmed } from "./preview/confirmation";
 import { previewRelease } from "./preview/preview";
 import { snapshotOf } from "./preview/snapshot";
 import { type Request, requestOf, stdinOf } from "./request";
@@ -40,11 +39,10 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
   plan.redacted.apply(compose => logServices(context, compose));
 
   const previewed = previewRelease(context, plan, snapshot, triggers.attempt, request);
-  const confirmation = () => previewed.then(() => confirmed(context));
-  // Each resource of the release has a part of this value as an input, and so waits for the confirmation.
+  // Each resource of the release has a part of this value as an input, and so waits until the manager is prepared.
   const { attempt, needsScripts } = triggers.attempt.apply(async next => ({
     attempt: next,
-    ...(await prepareManager(context, await plan.upload, next, confirmation)),
+    ...(await prepareManager(context, await plan.upload, next, previewed)),
   }));
   const copied = uploadScripts(context, attempt, needsScripts);
   const savedMounts = saveMounts(context, request.mounts, snapshot, attempt, copied);
@@ -98,21 +96,22 @@ function logServices({ name, parent }: StackContext, { file }: Compose): void {
 }
 
 /**
- * Waits for the confirmation, sends the built images to the cluster's image store, and finds out whether the scripts
- * must be uploaded. The deploy Command waits for the result, so a failed build leaves the old Command in the state.
+ * Sends the built images to the cluster's image store, and finds out whether the scripts must be uploaded.
+ * The deploy Command waits for the result, so a failed build leaves the old Command in the state.
  * @param attempt - Identifies this deployment's inputs. The stack is unchanged if the last successful deployment had
  * the same trigger.
+ * @param previewed - Resolves once the release's changes and warnings have been logged.
  */
 async function prepareManager(
   context: StackContext,
   upload: Upload | undefined,
   attempt: string,
-  confirmation: () => Promise<void>,
+  previewed: Promise<void>,
 ): Promise<{ needsScripts: boolean }> {
   const isUnchanged = (await context.history).deployedFor?.includes(attempt);
   const early = isUnchanged ? {} : await logInEarly(context, upload);
   try {
-    await confirmation();
+    await previewed;
     if (isUnchanged) return { needsScripts: false };
 
     const { store, scripts } = await usableLogins(context, early);

@@ -1,7 +1,6 @@
 /**
- * Logs in to the manager while the program plans a release and waits for the user, because each login takes about a dozen
- * round trips. These logins upload nothing and change no service. If an early login fails, the release logs in again
- * after the answer.
+ * Logs in to the manager while Pulumi updates the cluster, because each login takes about a dozen round trips. These
+ * logins upload nothing and change no service. If an early login fails, the release logs in again.
  */
 import * as pulumi from "@pulumi/pulumi";
 

@@ -19,6 +19,7 @@ const realEnv = process.env;
 beforeEach(() => {
   process.env = { PATH: realEnv.PATH };
   fake = new FakePrograms({ pulumi: 'source "$DIR/$1.sh"' });
+  fake.write("stack.sh", "echo []");
   pulumiDoes("preview", step("delete"));
   pulumiDoes("up", step("delete"));
 });
@@ -31,7 +32,9 @@ function pulumiDoes(verb: "preview" | "up", ...lines: readonly string[]): void {
   fake.write(`${verb}.sh`, lines.join("\n"));
 }
 
-const pulumiVerbs = () => fake.calls().map(call => call.split(" ")[1]);
+/** Returns the calls that have run the program. */
+const runs = () => fake.calls().filter(call => !call.startsWith("pulumi stack history"));
+const pulumiVerbs = () => runs().map(call => call.split(" ")[1]);
 
 describe("in a terminal", () => {
   test.each(["yes", " YES "])("the answer %j starts the update after the preview", async answer => {
@@ -81,9 +84,9 @@ describe("in a terminal", () => {
     expect([status, pulumiVerbs().filter(verb => verb === "up")]).toEqual([0, ["up"]]);
   });
 
-  test("the preview and the update both get --stack", async () => {
+  test("the preview, the update and both readings of the history get --stack", async () => {
     await runCli("deploy --stack staging", YES);
-    expect(fake.calls().map(call => call.includes(" --stack staging"))).toEqual([true, true]);
+    expect(fake.calls().map(call => call.includes(" --stack staging"))).toEqual([true, true, true, true]);
   });
 });
 
@@ -94,7 +97,7 @@ test.each([
   pulumiDoes("up", `[ -n "$${DESCRIBE_VARIABLE}" ] && ${diagnostic("warning", "it has no backup")}`);
   const { status, output } = await runCli("deploy --yes", input);
 
-  expect([status, fake.calls()]).toEqual([0, [expect.stringMatching(/^pulumi up .*--yes/)]]);
+  expect([status, runs()]).toEqual([0, [expect.stringMatching(/^pulumi up .*--yes/)]]);
   expect(output).toContain("it has no backup");
 });
 

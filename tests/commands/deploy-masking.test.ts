@@ -10,12 +10,7 @@ import { Screen } from "../../commands/verbs/deploy/screen";
 import { Unmasker } from "../../commands/verbs/deploy/unmasker";
 import { introduceProgram } from "../../components/common/deploy-session";
 import { formatForDeploy, logMessage } from "../../components/common/log";
-import {
-  type Message,
-  MESSAGES_VARIABLE,
-  parseMessage,
-  WITH_SEPARATORS,
-} from "../../components/common/messages";
+import { type Message, MESSAGES_VARIABLE, WITH_SEPARATORS } from "../../components/common/messages";
 import { needing } from "../needs";
 
 const PREFIX = "urn:pulumi:prod::shop::digitalocean-swarm:index:";
@@ -154,14 +149,6 @@ test.each(["deploy", "update", "pending"])("the secret %s does not hide pending 
   const warning = `Attempting to deploy or update resources with 1 pending operations from previous deployment.
   * ${PREFIX}NodePool$digitalocean:index/droplet:Droplet::web-0, interrupted while creating`;
   expect(screenOf([diagnostic("warning", warning)], [secret])).toContain("an unused copy of web-0");
-});
-
-test.each(["question", "needs-preview"] as const)("no secret hides a %s", kind => {
-  const kinds = partsOf(`${kind}: why`).map(secret => {
-    const event = new Unmasker().restore(masked(fromProgram({ kind, text: "why" }), [secret]));
-    return parseMessage(event.diagnosticEvent?.message ?? "").kind;
-  });
-  expect(new Set(kinds)).toEqual(new Set([kind]));
 });
 
 needing("python")("a secret in the text of a message stays masked", () => {

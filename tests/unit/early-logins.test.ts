@@ -128,7 +128,7 @@ test("each failed attempt counts without an upload, so that a reverted change is
 describe("an early login to the store", () => {
   const IMAGE = `${STORE_PREFIX}shop:1`;
 
-  test("asks again, because the store may have lost an image during the question", async () => {
+  test("asks again, because the store may have lost an image while Pulumi updated the cluster", async () => {
     response.mockResolvedValueOnce({ missing: [] }).mockResolvedValueOnce({ missing: ["shop:1"] });
     expect((await Store.openEarly(ACCESS, [IMAGE]).resume())?.missing).toEqual([IMAGE]);
     expect(logins).toHaveBeenCalledTimes(1);

@@ -1,143 +1,141 @@
-/** `deploy`: runs `pulumi up`, and prints its events as plain lines. */
-import { DESCRIBE_VARIABLE } from "../../../components/common/advice";
-import { ANSWER_VARIABLE, RESOURCES_VARIABLE, STATE_VARIABLE } from "../../../components/common/question";
-import { RELEASE_TARGETS } from "../../../components/last-state/cluster-hash";
-import { EXIT_PROBLEM, report } from "../../common/print";
+/**
+ * `deploy`: runs `pulumi up`, and prints its events as plain lines.
+ *
+ * No Pulumi process runs while the question is open. A waiting update would hold the lock, and would save its old state
+ * at its end, even if a colleague has broken that lock and has deployed in the meantime.
+ */
+import { addStackFlag, DESCRIBE_VARIABLE } from "../../../components/common/advice";
+import { stackFiles } from "../../../components/common/pulumi-stacks";
+import { announcedStack, EXIT_PROBLEM, report } from "../../common/print";
 import { CommandFailed } from "../../common/process";
 import { confirm } from "../../common/prompt";
-import { promptIfPassphraseMissing, type Source } from "../../pulumi/cli";
+import { promptIfPassphraseMissing, pulumi, type Source, withAdvice } from "../../pulumi/cli";
 import { readConfig } from "../../pulumi/config";
 import { describeExcess } from "../../pulumi/config-size";
 import { adviceForLogin } from "../../pulumi/login";
-import { type Baseline, cacheHashes, discardHashes, readBaseline } from "./baseline";
-import { type Edit, warningAfterPreview, watchFiles } from "./edits";
+import { describeEdits, type Edit, keepsChanging, watchFiles } from "./edits";
 import { runEngine } from "./engine";
+import { History } from "./history";
+import { installedVersionWarning } from "./installed-version";
 import { Narrator } from "./narrator";
-import { PromptingNarrator } from "./question";
 import { RunRecord } from "./run-record";
 import { Screen } from "./screen";
-import { settingsHash } from "./settings-hash";
 
 const UP = ["up", "--yes", "--skip-preview"];
-const DESCRIBE = { [DESCRIBE_VARIABLE]: "true" };
+const READING_HISTORY = "reading Pulumi's history";
 
-/**
- * `deploy`: updates only the Docker stacks if nothing else has changed since the last full update, and
- * otherwise all resources.
- */
+/** One run of Pulumi. */
+interface Run {
+  readonly args: readonly string[];
+  readonly env?: NodeJS.ProcessEnv;
+  /** Set if the run's summary must warn of an outdated checkout. */
+  readonly history?: History;
+}
+
 export async function main(source: Source, { yes }: { readonly yes?: boolean }): Promise<void> {
   if (source.outputs !== undefined)
     throw new CommandFailed("`deploy` needs the Pulumi stack itself: leave out --outputs");
   if (!yes && !process.stdin.isTTY)
     throw new CommandFailed("cannot ask for confirmation without a terminal: add `--yes`");
 
-  const screen = new Screen();
-  const settings = settingsHash();
-  const baseline = settings && !yes && readBaseline(source, settings);
-  const status = baseline ? await releaseInOneRun(source, screen, baseline) : undefined;
-  process.exitCode = status ?? (await updateEverything(source, screen, settings, yes));
+  const versionWarning = installedVersionWarning();
+  if (versionWarning) report(`warning: ${versionWarning}`);
+  process.exitCode = await (yes ? updateAtOnce(source) : updateAfterQuestion(source));
 }
 
-/**
- * Deploys only the Docker stacks, in one run of Pulumi that pauses for the user's confirmation.
- * @returns The exit status, or `undefined` if other resources may need a change.
- */
-async function releaseInOneRun(
-  source: Source,
-  screen: Screen,
-  baseline: Baseline,
-): Promise<number | undefined> {
+/** Runs an update that also says what a preview would. Returns the exit status. */
+function updateAtOnce(source: Source): Promise<number> {
   const record = new RunRecord();
-  const narrator = new PromptingNarrator(screen, record);
-  const status = await runPulumi(
-    source,
-    narrator,
-    [...UP, ...RELEASE_TARGETS.map(urn => `--target=${urn}`)],
-    {
-      ...DESCRIBE,
-      ...record.env,
-      [ANSWER_VARIABLE]: narrator.answerFile,
-      [STATE_VARIABLE]: baseline.state,
-      [RESOURCES_VARIABLE]: baseline.resources,
-    },
-  );
-
-  const { phase } = narrator;
-  if (phase === "declined") return reportDeclined();
-
-  // The program has compared the resources before the question, but may have constructed another resource since.
-  const hasSkippedChange = status === 0 && record.resourcesHash() !== baseline.resources;
-  if (hasSkippedChange) screen.paragraph("Resources outside the stacks may need a change too.");
-  const needsPreview = phase === "needs-preview" || hasSkippedChange;
-  // Discard the cached hashes if they are outdated or the update has failed, so that the next run has a preview.
-  if (needsPreview || (!narrator.isPreview && status !== 0)) discardHashes(source);
-  return needsPreview ? undefined : status;
+  return runPulumi(source, new Narrator(new Screen(), false), {
+    args: UP,
+    env: { ...record.env, [DESCRIBE_VARIABLE]: "true" },
+    history: new History(source, record),
+  });
 }
 
 /**
- * Updates all resources, and returns the exit status. Without `yes`, first runs a preview and prompts for
- * confirmation.
- * @param settings - The hash of the settings, which is cached after a success.
+ * Runs a preview, prompts for confirmation, and runs the update. Starts over if the preview is outdated by the time
+ * of the answer. Returns the exit status.
+ * @param previousEdits - The files that have changed during the previous question.
  */
-async function updateEverything(
-  source: Source,
-  screen: Screen,
-  settings?: string,
-  yes = false,
-): Promise<number> {
-  let edits: readonly Edit[] = [];
-  if (!yes) {
-    const previewed = new RunRecord();
-    const previewStatus = await runPulumi(source, new Narrator(screen, true), ["preview"], previewed.env);
-    if (previewStatus !== 0) return previewStatus;
+async function updateAfterQuestion(source: Source, previousEdits: readonly Edit[] = []): Promise<number> {
+  const record = new RunRecord();
+  const history = new History(source, record);
+  const namedSource = withStackName(source);
+  // A failed preview reports the same cause.
+  namedSource.catch(() => undefined);
 
-    const answer = confirm();
-    const findEdits = watchFiles(previewed);
-    if (!(await answer)) return reportDeclined();
-    edits = findEdits();
+  // A screen prints no line twice, so each preview needs a new screen.
+  const screen = new Screen();
+  const preview = { args: ["preview"], env: record.env, history };
+  const previewStatus = await runPulumi(source, new Narrator(screen, true), preview);
+  if (previewStatus !== 0) return previewStatus;
+
+  const previewed = await namedSource;
+  const answer = confirm();
+  const findEdits = watchFiles(record);
+  if (!(await answer)) {
+    report("Nothing was changed.");
+    return EXIT_PROBLEM;
   }
 
-  const record = new RunRecord();
-  const narrator = new Narrator(screen, false);
-  if (edits.length > 0) narrator.warn(warningAfterPreview(edits));
-  const status = await runPulumi(source, narrator, UP, { ...(yes && DESCRIBE), ...record.env });
+  const isUpdated = await screen.whileWaiting(
+    () => READING_HISTORY,
+    () => history.hasNewEntry(previewed),
+  );
+  const edits = findEdits();
+  if (isUpdated || edits.some(edit => !keepsChanging(edit, previousEdits))) {
+    const cause = isUpdated
+      ? "The Pulumi stack was updated after the preview had begun"
+      : describeEdits(edits);
+    screen.paragraph(`${cause}. Nothing was deployed, and a new preview follows.\n`);
+    return updateAfterQuestion(previewed, edits);
+  }
 
-  // The baseline is the cache that lets the next run skip its preview. It is valid only for unchanged settings.
-  const resources = record.resourcesHash();
-  if (status === 0 && settings && resources && settings === settingsHash())
-    await cacheHashes(source, settings, resources);
-  else discardHashes(source);
-  return status;
+  const update = new Narrator(screen, false);
+  if (edits.length > 0)
+    update.warn(
+      `${describeEdits(edits)}, as it did during the previous question. This deployment includes that change. If your image needs no such file, add the file to .dockerignore`,
+    );
+  return runPulumi(previewed, update, { args: UP });
+}
+
+/** Names the selected Pulumi stack, because the user may select another Pulumi stack while the question is open. */
+async function withStackName(source: Source): Promise<Source> {
+  if (source.stack !== undefined || stackFiles().size < 2) return source;
+  return { stack: (await pulumi(source, ["stack", "--show-name", "--fully-qualify-stack-names"])).trim() };
 }
 
 /**
  * Runs Pulumi while `narrator` prints its events, and returns the exit status. Prompts for a missing
  * passphrase, and then tries again.
  */
-async function runPulumi(
-  source: Source,
-  narrator: Narrator,
-  args: readonly string[],
-  env: NodeJS.ProcessEnv = {},
-): Promise<number> {
+async function runPulumi(source: Source, narrator: Narrator, run: Run): Promise<number> {
+  const { args, env = {}, history } = run;
+  const { screen } = narrator;
   const stackFlag = source.stack === undefined ? [] : ["--stack", source.stack];
-  const { status, errors } = await narrator.screen.whileWaiting(
+  const { status, errors } = await screen.whileWaiting(
     () => narrator.awaited(),
     () => runEngine([...args, ...stackFlag], env, narrator),
   );
   if (status !== 0 && !narrator.hasBegun && (await promptIfPassphraseMissing(errors))) {
     narrator.start = Date.now();
-    return runPulumi(source, narrator, args, env);
+    return runPulumi(source, narrator, run);
   }
 
   if (narrator.isConfigTooLarge) narrator.fail(describeExcess(await readConfig(source)));
+  if (history && (status === 0 || narrator.hasBegun)) {
+    // An outdated checkout may also be the reason why the program has refused a change.
+    const wantsChanges = narrator.hasChanges || status !== 0;
+    const warning = await screen.whileWaiting(
+      () => READING_HISTORY,
+      () => history.warning(wantsChanges),
+    );
+    if (warning) narrator.warn(warning);
+  }
 
   const loginAdvice = narrator.hasBegun ? undefined : adviceForLogin(errors);
-  narrator.finish(status, loginAdvice ? `error: ${loginAdvice}` : errors);
+  const explained = addStackFlag(withAdvice(errors, source.stack), announcedStack());
+  narrator.finish(status, loginAdvice ? `error: ${loginAdvice}` : explained);
   return status;
-}
-
-function reportDeclined(): number {
-  report("Nothing was changed.");
-  return EXIT_PROBLEM;
 }

@@ -1,4 +1,4 @@
-/** Finds the files that change while `deploy` waits for its confirmation, and says whether they are deployed. */
+/** Finds the files that change while `deploy` waits for its confirmation. */
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, type Stats, statSync } from "node:fs";
 import * as path from "node:path";
@@ -16,8 +16,6 @@ export interface Edit {
   readonly file: string;
   /** Whether the file is part of an image's build. */
   readonly isBuilt: boolean;
-  /** When the file was changed. The time of a deletion is unknown. */
-  readonly time?: number;
 }
 
 interface Input {
@@ -46,35 +44,20 @@ export function watchFiles(record: RunRecord): () => Edit[] {
 
   return () => {
     const after = inputsOf(record);
-    return [...new Map([...before, ...after])].flatMap(([file, { isBuilt }]) => {
-      const stats = after.get(file)?.stats;
-      return hasChanged(file, stats) ? { file, isBuilt, time: stats?.ctimeMs } : [];
-    });
+    return [...new Map([...before, ...after])].flatMap(([file, { isBuilt }]) =>
+      hasChanged(file, after.get(file)?.stats) ? { file, isBuilt } : [],
+    );
   };
 }
 
-/** Returns the warning for an update that follows a preview. That update reads all files again. */
-export function warningAfterPreview(edits: readonly Edit[]): string {
-  return `${whatChanged(edits)}. This deployment includes that change, although the preview did not show it`;
-}
+/**
+ * Returns whether an edit has hit the same file of a build as during the previous question. A running program, such
+ * as a development server with a log, then keeps writing that file, and no preview could catch up with the file.
+ */
+export const keepsChanging = ({ file, isBuilt }: Edit, previous: readonly Edit[]): boolean =>
+  isBuilt && previous.some(edit => edit.file === file);
 
-/** Returns the warnings for an update that has asked. It had read its files, but its builds may not have. */
-export function warningsAfterOneRun(edits: readonly Edit[], record: RunRecord): string[] {
-  const lastBuildEnd = Math.max(...record.entries("built").map(({ time }) => time));
-  const duringBuild = edits.filter(({ isBuilt, time = 0 }) => isBuilt && time < lastBuildEnd);
-  const missed = edits.filter(edit => !duringBuild.includes(edit));
-
-  const outcomes = [
-    [missed, "This deployment does not include that change"],
-    [duringBuild, "An image was being built at that time, so this deployment may lack that change"],
-  ] as const;
-  const advice = "To deploy the change, run `digitalocean-swarm deploy`";
-  return outcomes.flatMap(([group, outcome]) =>
-    group.length > 0 ? `${whatChanged(group)}. ${outcome}. ${advice}` : [],
-  );
-}
-
-function whatChanged(edits: readonly Edit[]): string {
+export function describeEdits(edits: readonly Edit[]): string {
   const names = edits.map(({ file }) => path.relative(".", file) || ".");
   return `${briefly(names, MAX_LISTED_FILES)} changed after \`deploy\` had read your files`;
 }

@@ -96,6 +96,8 @@ function explainPendingOperations(warning: string): string {
 /** Prints the events of one run of Pulumi as plain lines. */
 export class Narrator implements Listener {
   public hasBegun = false;
+  /** Whether Pulumi has planned or started a change of any resource. */
+  public hasChanges = false;
   /** Whether Pulumi could not start the program, because the configuration does not fit into a variable. */
   public isConfigTooLarge = false;
   public start = Date.now();
@@ -109,12 +111,11 @@ export class Narrator implements Listener {
   private readonly runSummary: RunSummary;
   private readonly scripts = new Set<string>();
   private readonly replaced = new Set<string>();
-  protected hasChanges = false;
   private isNewCluster = false;
 
   public constructor(
     public readonly screen: Screen,
-    public isPreview: boolean,
+    private readonly isPreview: boolean,
   ) {
     this.runSummary = new RunSummary(screen, this.stacks);
   }

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
-import { combinedHash, RECORD_VARIABLE, type RecordEntry } from "../../../components/common/run-record";
+import { RECORD_VARIABLE, type RecordEntry } from "../../../components/common/run-record";
 import { PrivateFolder } from "../../../components/ssh/private-folder";
 
 /** What the program records during one run of Pulumi. The program of an earlier version records nothing. */
@@ -22,11 +22,5 @@ export class RunRecord {
     return lines
       .map(line => JSON.parse(line) as RecordEntry)
       .filter((entry): entry is Extract<RecordEntry, { kind: Kind }> => entry.kind === kind);
-  }
-
-  /** Returns the hash of the resources outside the releases. Only `swarmFromConfig` records them. */
-  public resourcesHash(): string | undefined {
-    const hashes = this.entries("resource").map(({ hash }) => hash);
-    return hashes.length > 0 ? combinedHash(hashes) : undefined;
   }
 }

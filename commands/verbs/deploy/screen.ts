@@ -23,7 +23,6 @@ export class Screen {
   /** The activity of the status line that a file or a pipe ends with. */
   private lastActivity?: string;
   private start = 0;
-  private isPrompting = false;
   private isEmpty = true;
 
   /** Prints the text of another program as it is. */
@@ -77,26 +76,11 @@ export class Screen {
     }
   }
 
-  /** Runs `prompt` with the status line turned off, because that line would overwrite the question. */
-  public async withoutStatus<Answer>(prompt: () => Promise<Answer>): Promise<Answer> {
-    this.clearStatus();
-    this.isPrompting = true;
-    try {
-      return await prompt();
-    } finally {
-      this.isPrompting = false;
-      this.start = Date.now();
-      this.timer?.refresh();
-    }
-  }
-
   /**
-   * Prints a status line, unless a prompt is open. In a terminal, the next output replaces the status line.
+   * Prints a status line. In a terminal, the next output replaces the status line.
    * Elsewhere the lines stay, so an unchanged activity is not repeated.
    */
   private status(activity: string): void {
-    if (this.isPrompting) return;
-
     const { isTTY, columns } = process.stdout;
     this.hasStatusLine = isTTY && columns > 0;
     const isRepeated = !this.hasStatusLine && activity === this.lastActivity;

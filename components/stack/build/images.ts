@@ -16,7 +16,6 @@ import type { Compose } from "../compose/compose";
 import { HIDDEN } from "../compose/load/variables";
 import type { Build } from "../compose/translate/builds";
 import type { Tree } from "../compose/tree";
-import { requirePreview } from "../preview/confirmation";
 import { buildAll, type BuildRun, isDockerStopped, isPushed, runBuild, whyNoBuildx } from "./buildx";
 import { ignoreFileOf } from "./context";
 import { InvalidPattern } from "./dockerignore";
@@ -106,7 +105,6 @@ export async function provideImages(
     return { sources, upload };
   }
 
-  if (changed.length > 0) await requirePreview("an image must be pushed to a registry");
   await buildAll(errorPrefix, changed, run => push(run, parent));
   return { sources };
 }

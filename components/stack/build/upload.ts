@@ -11,7 +11,6 @@ import * as pulumi from "@pulumi/pulumi";
 import { ALLOW_ACCESS } from "../../common/advice";
 import { reasonOf, UserError, type ValidationError } from "../../common/errors";
 import { log, logActivity, logMessage } from "../../common/log";
-import { record } from "../../common/run-record";
 import type { ProgramCluster } from "../../ssh/access";
 import { type Login, NO_CONNECTION, RemoteError } from "../../ssh/remote-program";
 import { surroundings } from "../../surroundings/surroundings";
@@ -139,10 +138,7 @@ export class Upload {
       else run.onProgress(step);
     };
     const building =
-      this.builds.get(run) ??
-      buildAndExport({ ...run, onProgress, signal: this.stopper.signal }, folder).finally(() =>
-        record({ kind: "built", time: Date.now() }),
-      );
+      this.builds.get(run) ?? buildAndExport({ ...run, onProgress, signal: this.stopper.signal }, folder);
     this.builds.set(run, building);
     return building;
   }

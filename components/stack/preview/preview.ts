@@ -3,9 +3,9 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { printable } from "../../common/advice";
 import { describesChanges, log, logMessage } from "../../common/log";
-import { promptsDuringUpdate } from "../../common/question";
 import { describeHold, hasHold } from "../../common/rollback";
 import { known } from "../../common/run";
+import { record } from "../../common/run-record";
 import type { Snapshot } from "../../last-state/stacks";
 import { surroundings } from "../../surroundings/surroundings";
 import { folderOf } from "../compose/load/files";
@@ -71,8 +71,6 @@ async function warnAboutExistingData(context: StackContext, request: Request): P
   }
 }
 
-const isBeforeConfirmation = (): boolean => pulumi.runtime.isDryRun() || promptsDuringUpdate();
-
 /**
  * Starts a dry run of the deployment on the manager, to get its warnings before the user confirms. Returns `undefined`
  * if the stack is new or unchanged, or if no confirmation follows. Uses the last deployment's SSH login, which is
@@ -86,7 +84,7 @@ async function startPlannerIfNeeded(
   request: pulumi.Output<string>,
 ): Promise<Planner | undefined> {
   // Without a question, the deployment itself prints the planner's warnings.
-  if (!isBeforeConfirmation() || !surroundings().makesOptionalRequests) return undefined;
+  if (!pulumi.runtime.isDryRun() || !surroundings().makesOptionalRequests) return undefined;
 
   const { login } = await context.history;
   if (!login || (await isUnchanged(context, attempt))) return undefined;
@@ -144,13 +142,17 @@ async function logReleaseChanges(
 
   // A rollback leaves parts of the last deployed commit live, such as its databases.
   const origins = [live, live && !rollback ? undefined : baseline?.before.origin];
-  const [checkoutWarning] = sources
-    ? origins.flatMap(origin => checkoutWarnings(folderOf(sources.files), origin))
-    : [];
-  if (checkoutWarning) warn(checkoutWarning);
+  for (const origin of origins) {
+    const [warning] = sources ? checkoutWarnings(folderOf(sources.files), origin) : [];
+    if (!origin || !warning) continue;
+
+    warn(warning);
+    record({ kind: "checkout-warning", commit: origin.commit });
+    break;
+  }
 
   const hold = rollback && `${name} is ${describeHold(name, rollback)}`;
-  if (hold && !isBeforeConfirmation()) info(hold);
+  if (hold && !pulumi.runtime.isDryRun()) info(hold);
   if (!live || !planner) return;
   try {
     const { notes = [], warnings } = await planner.messages();

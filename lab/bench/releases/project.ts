@@ -95,7 +95,7 @@ export class Project {
     await this.commit();
   }
 
-  /** Prefers `deploy`, because a `deploy` runs a preview if `pulumi up` has changed the cluster before it. */
+  /** Prefers `deploy`, because the `deploy` of 0.11.0 runs a preview if `pulumi up` has changed the cluster before it. */
   private async updateCluster(): Promise<void> {
     await this.run(hasDeploy(this.cwd) ? `${DEPLOY} --yes` : "pulumi up --yes --skip-preview");
   }

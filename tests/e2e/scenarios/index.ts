@@ -23,12 +23,12 @@ import { SITE } from "./cluster/site";
 import { WORSE_OFF } from "./cluster/worse-off";
 import { ADVICE } from "./commands/advice";
 import { CHANGING_COMMANDS, COMMANDS } from "./commands/commands";
+import { CONFIRMATION } from "./commands/confirmation/confirmation";
 import { CONSOLE } from "./commands/console";
 import { DEPLOY } from "./commands/deploy";
 import { DEVELOPMENT_FILES } from "./commands/development-files";
 import { FORWARD } from "./commands/forward";
 import { LOGS } from "./commands/logs";
-import { ONE_RUN } from "./commands/one-run";
 import { STATUS } from "./commands/status";
 import { TRUTHFUL_ALERTS } from "./commands/truthful-alerts";
 import { UNATTENDED } from "./commands/unattended";
@@ -174,7 +174,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   PROJECTS,
   INSTALLED,
   [DEPLOY],
-  [ONE_RUN],
+  [CONFIRMATION],
   ...inParts(ROLLOUTS, 1),
   RECONCILE,
   KILLS,

@@ -2,6 +2,7 @@
 import * as assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { stripVTControlCharacters } from "node:util";
 
 import execa from "execa";
 import { stringify } from "yaml";
@@ -65,6 +66,7 @@ function releaseTogether(world: World, { hasWorker }: { hasWorker: boolean }): P
     await ann.run("pulumi up --yes --skip-preview");
     world.adopt(await ann.run("pulumi stack output --json --show-secrets", { isQuiet: true }));
     await staleCheckout(world, ann, bob);
+    if (!hasWorker) await staleCluster(ann, bob);
     await goodRelease(world, bob);
     await unchangedAfterRollback(world, bob);
     await failedRelease(world, bob);
@@ -97,6 +99,16 @@ class Checkout {
       assert.doesNotMatch(preview, /did not respond/);
     });
     return preview;
+  }
+
+  /** Runs `deploy` in a terminal, and answers no. Returns the screen up to the question, as one line. */
+  public async declineDeploy(): Promise<string> {
+    const screen = await this.run(`export -f digitalocean-swarm; screen=$(mktemp)
+      { timeout 600 sh -c "until grep -q yes/no $screen; do sleep 0.2; done"; echo no; } |
+        SHELL=/bin/bash script --quiet --flush --command 'digitalocean-swarm deploy' "$screen"
+      rm "$screen"`);
+    assert.match(screen, /Nothing was changed/);
+    return stripVTControlCharacters(screen.slice(0, screen.indexOf("(yes/no)"))).replaceAll(/\s+/g, " ");
   }
 
   /** Runs a script in the Pulumi project, and returns all that it printed. */
@@ -183,6 +195,8 @@ async function staleCheckout(world: World, ann: Checkout, bob: Checkout): Promis
   assert.match(stale, /warning: .* deployed values .* uncommitted \.\.\/\.env, \.\.\/app\.env/);
   assert.match(stale, /uncommitted files \(version\) and git-ignored files \(customers\.dump\)/);
   assert.ok(stale.includes(`lacks the live commit ${live} ("Add a queue", released by Ann`), stale);
+  // The release and Pulumi's history name the same commit.
+  assert.equal((await bob.declineDeploy()).match(/lacks the live commit/g)?.length, 1);
 
   await bob.run("rm ../.env; git checkout --quiet ..; git pull --quiet; rm ../web/customers.dump");
   save(bob.dir, { "app.env": "PAYMENT_KEY=s3cret-test\n", "db.env": "DB_PASSWORD=s3cret-dev\n" });
@@ -190,6 +204,26 @@ async function staleCheckout(world: World, ann: Checkout, bob: Checkout): Promis
   assert.match(development, /changes db: DB_PASSWORD from \.\.\/db\.env$/m);
   assert.match(development, /changes web: DB_PASSWORD from \.\.\/db\.env; PAYMENT_KEY from \.\.\/app\.env$/m);
   assert.doesNotMatch(development, /live commit|removes|is built from/);
+}
+
+/** Bob lacks only a commit that has changed the cluster, and no release. */
+async function staleCluster(ann: Checkout, bob: Checkout): Promise<void> {
+  save(bob.dir, CURRENT_ENV);
+  await ann.run("pulumi config set --path 'firewall.sshFrom[1]' 192.0.2.30");
+  commitAll(ann.dir, "Let a visitor in");
+  assert.doesNotMatch(await ann.run("digitalocean-swarm deploy --yes"), /live commit/);
+  const lacksRule = /warning: this checkout lacks the live commit \w+ \("Let a visitor in"/;
+  assert.match(await bob.declineDeploy(), new RegExp(`changes Firewall.*${lacksRule.source}`));
+
+  await bob.run("git pull --quiet");
+  await ann.run("pulumi config set --path workers.web.count 1");
+  commitAll(ann.dir, "Add a worker");
+  await ann.run("pulumi up --yes --skip-preview");
+  const lacksWorker = /warning: this checkout lacks the live commit \w+ \("Add a worker"/;
+  assert.match(await bob.declineDeploy(), new RegExp(`DELETES Droplet.*${lacksWorker.source}`));
+
+  await bob.run("pulumi refresh --yes --skip-preview");
+  assert.match(await bob.run("digitalocean-swarm deploy --yes"), lacksWorker);
 }
 
 async function goodRelease(world: World, bob: Checkout): Promise<void> {

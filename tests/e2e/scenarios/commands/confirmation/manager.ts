@@ -1,9 +1,9 @@
-/** The steps of the scenario "one run:" in which the manager lacks what an earlier release has left there. */
+/** The steps of the scenario "confirmation:" in which the manager lacks what an earlier release has left there. */
 import * as assert from "node:assert/strict";
 
-import { say } from "../../runner/make-world";
-import { deploy, edit, lastRuns, liveVersion, onManager, type Project } from "./one-run-project";
-import { ANSWER_YES, whileAsking } from "./one-run-question";
+import { say } from "../../../runner/make-world";
+import { deploy, edit, lastRuns, liveVersion, onManager, type Project } from "./project";
+import { ANSWER_YES, whileAsking } from "./question";
 
 const SCRIPTS = "/root/swarm-stacks";
 const IMAGES = "/var/lib/digitalocean-swarm-images";
@@ -33,7 +33,7 @@ async function answerAfter(project: Project, command: string): Promise<string> {
 
   const waitForCommand = "touch ../asking; timeout 300 sh -c 'until [ -e ../done ]; do sleep 0.2; done'";
   const [screen] = await Promise.all([whileAsking(project, `${waitForCommand}; ${ANSWER_YES}`), interfere()]);
-  assert.deepEqual(await lastRuns(project), ["up"]);
+  assert.deepEqual(await lastRuns(project), ["preview", "up"]);
   assert.match(screen, /shop: Release \d+ is live/);
   return screen;
 }
@@ -45,15 +45,15 @@ export async function uploads(project: Project): Promise<void> {
   await onManager(project, DELETE_BOTH);
   const contents = `find ${SCRIPTS} ${IMAGES} -mindepth 2; docker service inspect --format '{{json .Spec}}' shop_web`;
   const before = await onManager(project, contents);
-  assert.match(await deploy(project, "no", ["up"]), /Nothing was changed/);
+  assert.match(await deploy(project, "no", ["preview"]), /Nothing was changed/);
   assert.equal(await onManager(project, contents), before);
 
-  assert.match(await deploy(project, "yes", ["up"]), SENT);
+  assert.match(await deploy(project, "yes", ["preview", "up"]), SENT);
   await assertLive(project, first);
 
   const times = [await timeOfUpload(project)];
   const second = await changeVariable(project);
-  assert.doesNotMatch(await deploy(project, "yes", ["up"]), SENT);
+  assert.doesNotMatch(await deploy(project, "yes", ["preview", "up"]), SENT);
   await assertLive(project, second);
   times.push(await timeOfUpload(project));
   const third = await changeVariable(project);
@@ -69,20 +69,6 @@ export async function uploads(project: Project): Promise<void> {
   await changeVariable(project, first);
   assert.match(await answerAfter(project, DELETE_BOTH), SENT);
   await assertLive(project, first);
-}
-
-/** A router may forget an idle connection without telling either end. */
-export async function lostConnection(project: Project): Promise<void> {
-  const value = await changeVariable(project);
-  const dropOpenConnections = `set -e
-    ports=$(ss -Htn state established sport = :22 | sed 's/.*://')
-    [ "$ports" ]
-    iptables -N forgotten; iptables -I INPUT -j forgotten
-    for port in $ports; do iptables -A forgotten -p tcp --sport $port --dport 22 -j DROP; done`;
-
-  assert.match(await answerAfter(project, `${dropOpenConnections}; ${DELETE_BOTH}`), SENT);
-  await onManager(project, "iptables -D INPUT -j forgotten; iptables -F forgotten; iptables -X forgotten");
-  await assertLive(project, value);
 }
 
 /** The update begins while the address still leads to the old manager, which has the scripts and the image. */

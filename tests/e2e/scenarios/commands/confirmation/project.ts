@@ -1,14 +1,11 @@
-/** The project of the scenario "one run:", which is a clone with two stacks. */
+/** The project of the scenario "confirmation:", which is a clone with two stacks. */
 import * as assert from "node:assert/strict";
 import { stripVTControlCharacters } from "node:util";
 
-import { PROXY } from "../../clients/https";
-import { ownAddress, type Reader } from "../../clients/reader";
-import type { Outside } from "../../fixtures/outside";
-import { inside } from "../../fixtures/prepared-droplet";
-import { awaiting } from "../../images/images";
-import { say } from "../../runner/make-world";
-import type { World } from "../../runner/world";
+import { ownAddress, type Reader } from "../../../clients/reader";
+import { inside } from "../../../fixtures/prepared-droplet";
+import { say } from "../../../runner/make-world";
+import type { World } from "../../../runner/world";
 
 const COMPOSE = `services:
   web:
@@ -24,14 +21,11 @@ ENTRYPOINT ["httpd", "-f", "-p", "8000"]
 export interface Project {
   readonly world: World;
   readonly reader: Reader;
-  readonly outside: Outside;
 }
 
 export async function setUp(project: Project): Promise<void> {
   const { world, reader } = project;
-  // The clone has links to the repository's files, which must not be edited.
-  await reader.run(`for file in index.ts package-lock.json; do cp --remove-destination "$(realpath $file)" $file; done
-    printf '#!/bin/sh\\necho "$1" >>%s/runs\\nexec %s "$@"\\n' "$PWD" "$(command -v pulumi)" >../wrapper
+  await reader.run(`printf '#!/bin/sh\\necho "$1" >>%s/runs\\nexec %s "$@"\\n' "$PWD" "$(command -v pulumi)" >../wrapper
     install ../wrapper ../bin/pulumi
     ln -s "$DOCKER_CONFIG/docker" ../bin/docker
     mkdir app; pulumi login --local; pulumi stack init dev`);
@@ -42,12 +36,10 @@ export async function setUp(project: Project): Promise<void> {
       count: 1,
       size: "s-1vcpu-2gb",
       image: "ubuntu-24-04-x64",
-      cloudInit: awaiting(...PROXY),
     },
     workers: {},
     "firewall.sshFrom": [`${await ownAddress(world)}/32`],
     deletionProtection: true,
-    ingress: { domain: "example.org", records: ["shop"] },
     "stacks.shop.compose": "app/compose.yaml",
     "stacks.shop.build.repository": "cluster",
     "stacks.blog.compose": "app/compose.yaml",
