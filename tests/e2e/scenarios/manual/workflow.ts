@@ -91,6 +91,9 @@ async function deployFromRunners(team: Team, outside: Outside): Promise<void> {
   assert.match(await team.job("up", "192.0.2.12", host), /^Resources:\n +\d+ unchanged$/m);
   assert.equal(await builds(), 0);
 
+  await team.shell("git revert --no-edit HEAD && pulumi up --yes");
+  assert.deepEqual([await page(), await builds()], ["onemigrated one\nmigrated two\nmigrated one\n", 0]);
+
   const firewalls = async () =>
     (await ask<{ firewalls: unknown[] }>(team.world, "GET", "firewalls")).firewalls;
   const before = await firewalls();
@@ -98,9 +101,6 @@ async function deployFromRunners(team: Team, outside: Outside): Promise<void> {
     assert.deepEqual(await firewalls(), before),
   );
   assert.match(outdated, /^::error::Nothing was deployed, because \w{7} is no longer the tip of main/m);
-
-  await team.shell("git revert --no-edit HEAD && pulumi up --yes");
-  assert.deepEqual([await page(), await builds()], ["onemigrated one\nmigrated two\nmigrated one\n", 0]);
 }
 
 /** A repository with a Pulumi project and an application, its author's machine, and its runners. */
