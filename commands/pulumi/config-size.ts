@@ -1,7 +1,8 @@
 /** The limit on the size of a Pulumi stack's configuration. */
 import { quote } from "../../components/common/quote";
 import { isTree } from "../../components/stack/compose/tree";
-import { type Config, pathBelow } from "./config";
+import type { Config } from "./config";
+import { pathBelow } from "./config-path";
 
 /** Pulumi passes the whole configuration in one environment variable, which Linux limits to 128 KiB. */
 export const MAX_KIB = 110;

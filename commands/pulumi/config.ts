@@ -49,7 +49,3 @@ export async function readConfig(source: Source, file?: string): Promise<Config>
   const { projectOf } = require("./settings") as typeof Settings;
   return { project: projectOf(entries, { isFromFile: file !== undefined }), entries };
 }
-
-/** Returns the path of a nested key for `pulumi config --path`. */
-export const pathBelow = (at: string, key: string): string =>
-  /^[a-z_]\w*$/i.test(key) ? `${at}.${key}` : `${at}[${JSON.stringify(key)}]`;

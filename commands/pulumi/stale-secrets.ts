@@ -12,8 +12,8 @@ import { parseDocument } from "yaml";
 import { stackFiles } from "../../components/common/pulumi-stacks";
 import { quote } from "../../components/common/quote";
 import { treeOf } from "../../components/stack/compose/tree";
-import { pathBelow } from "./config";
 import { YAML_OPTIONS } from "./config-layout";
+import { pathBelow } from "./config-path";
 
 const ITERATIONS = 1_000_000;
 const KEY_BYTES = 32;

@@ -10,8 +10,9 @@ import { getOwnProperty, isTree, mapValues, type Tree, treeOf } from "../../../c
 import { report } from "../../common/print";
 import { CommandFailed, messageOf } from "../../common/process";
 import { promptIfPassphraseMissing, type Source } from "../../pulumi/cli";
-import { type ConfigEntry, pathBelow } from "../../pulumi/config";
+import type { ConfigEntry } from "../../pulumi/config";
 import { type ConfigChange, ConfigFile } from "../../pulumi/config-file";
+import { pathBelow } from "../../pulumi/config-path";
 import { describeExcess, encodedBytes, MAX_BYTES, MAX_KIB } from "../../pulumi/config-size";
 import { enterProjectAbove } from "../../pulumi/project-folder";
 import { leavesOf, toConfigFormat } from "../../values/layout";
