@@ -87,6 +87,7 @@ test.each([
     "warning",
     diagnostic("warning", "if the rebuilt image differs, web is interrupted", urnOf(STACK, "shop")),
   ],
+  ["warning", diagnostic("warning", "on any other condition, web is interrupted", urnOf(STACK, "shop"))],
 ])("the script does not repeat a %s of the manager's planner", (kind, planned) => {
   const screen = new Screen();
   const repeated = diagnostic(
@@ -101,6 +102,24 @@ test.each([
     narrator.finish(0, "");
     expect(printed.match(/^\w+(?=: .*web is interrupted)/gm)).toEqual([kind]);
   }
+});
+
+test("a warning is printed if the preview had it only for another service or another stack", () => {
+  const screen = new Screen();
+  const planned = [
+    diagnostic("warning", "if the rebuilt image differs, cobweb is interrupted", urnOf(STACK, "shop")),
+    diagnostic("warning", "if the rebuilt image differs, web is interrupted", urnOf(STACK, "blog")),
+  ];
+  const deployed = [
+    diagnostic("info", "stack shop: warning: web is interrupted", urnOf(SCRIPT, "shop-stack-deploy")),
+  ];
+
+  for (const events of [planned, deployed]) {
+    const narrator = new Narrator(screen, events === planned);
+    for (const event of events) narrator.onEvent(event as EngineEvent);
+    narrator.finish(0, "");
+  }
+  expect(printed.match(/web is interrupted/g)).toHaveLength(3);
 });
 
 test("the script's note does not repeat a warning of the preview", () => {

@@ -7,11 +7,10 @@ import { isProgram, nameOf } from "./urns";
 
 /**
  * Normalizes a message so that duplicates are equal. Copies of a message can differ in their line breaks, and
- * in the `--stack` of their commands. A preview may also begin with a condition that the deployment no longer has.
+ * in the `--stack` of their commands.
  */
 const comparable = (text: string): string =>
   text
-    .replace(/^if the rebuilt image differs, /, "")
     .replaceAll(/ --stack ('[^']+'|[^\s`']+)/g, "")
     .replaceAll(/\s+/g, " ")
     .trim();
@@ -57,10 +56,8 @@ export class RunSummary {
   public printMessage(urn: string, { source, kind, text }: Message): void {
     const stack = this.stacks.of(urn);
     const name = stack?.name ?? source ?? (isProgram(urn) ? "" : nameOf(urn));
-    const key = `${name}: ${comparable(text)}`;
-    if (!this.screen.isNew(`${kind}: ${key}`)) return;
-    // The warning of a preview may return as a note of the deployment.
-    if (kind === "warning") this.screen.isNew(`note: ${key}`);
+    if (this.isInEarlierWarning(name, kind, text)) return;
+    if (!this.screen.isNew(`${kind}: ${name}: ${comparable(text)}`)) return;
 
     const prefix = stack ? this.stacks.prefixOf(stack) : name && `${name}: `;
     this.screen.paragraph(`${kind}: ${prefix}${stack?.shorten(text) ?? text}`);
@@ -105,6 +102,20 @@ export class RunSummary {
     const lines = stacks.map(stack => this.resultOf(stack));
     if (stacks.at(-1)?.hasSucceeded) lines.push(`The update failed after ${seconds} s.`);
     this.screen.paragraph(lines.join("\n"));
+  }
+
+  /**
+   * Returns whether an earlier warning has said all that a warning or a note says. A preview's warning may begin with a
+   * condition that the deployment no longer has, and may return as a note of the deployment.
+   */
+  private isInEarlierWarning(name: string, kind: Message["kind"], text: string): boolean {
+    if (kind !== "warning" && kind !== "note") return false;
+
+    const prefix = `warning: ${name}: `;
+    const words = comparable(text);
+    return this.screen.hasSeen(
+      key => key === prefix + words || (key.startsWith(prefix) && key.endsWith(`, ${words}`)),
+    );
   }
 
   private sortedStacks(): Stack[] {

@@ -56,6 +56,11 @@ export class Screen {
     return isNew;
   }
 
+  /** Returns whether any key of `isNew` matches. */
+  public hasSeen(matches: (key: string) => boolean): boolean {
+    return [...this.seen].some(matches);
+  }
+
   /**
    * Runs `act`. Whenever nothing was printed for `SILENCE_MS`, shows the elapsed time and the current
    * activity.

@@ -11,7 +11,6 @@ from model.traefik import routed_ports, urls_of
 from shared.service_labels import INGRESS_LABEL
 
 START_FIRST = {"Parallelism": 1, "Order": "start-first"}
-# commands/verbs/deploy/run-summary.ts ignores these words, so that `deploy` does not repeat the warning.
 IF_REBUILT = "if the rebuilt image differs, "
 # A service may publish a whole range of ports.
 MOST_PORTS = 3
