@@ -36,7 +36,8 @@ export function withFlags(message: string): string {
 /** Returns whether this run prints the messages of a preview. */
 export const describesChanges = (): boolean => pulumi.runtime.isDryRun() || DESCRIBE_VARIABLE in process.env;
 
-export const log: Pick<typeof pulumi.log, "info" | "warn"> = {
+export const log: Pick<typeof pulumi.log, "debug" | "info" | "warn"> = {
+  debug: (message, ...rest) => pulumi.log.debug(withFlags(message), ...rest),
   info: (message, ...rest) => pulumi.log.info(withFlags(message), ...rest),
   warn: (message, ...rest) => pulumi.log.warn(withFlags(message), ...rest),
 };

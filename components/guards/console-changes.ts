@@ -8,6 +8,7 @@ import { log } from "../common/log";
 import { known } from "../common/run";
 import { wasSkipped } from "../common/skipped";
 import type { LastCluster } from "../last-state/cluster";
+import type { IpAssignment } from "../network/assignment";
 import { deletedVolumeMessage, type MissingVolume } from "../nodes/missing-volumes";
 import { lookUpNode, type WantedNode } from "../nodes/node";
 import { namesInDeleteData, volumeNames } from "../nodes/volumes";
@@ -98,7 +99,7 @@ export async function warnOfDeletedFirewall(
 
 /** Warns if `pulumi refresh` has found that a node's reserved IP was deleted or assigned to another droplet. */
 export async function warnOfAddress(
-  assignment: digitalocean.ReservedIpAssignment,
+  { resource: assignment, isImported }: IpAssignment,
   last: Promise<LastCluster>,
 ): Promise<void> {
   if (await wasSkipped(assignment)) return;
@@ -111,8 +112,8 @@ export async function warnOfAddress(
   ]);
 
   const savedAddress = addresses.find(address => address.dropletId === String(dropletId));
-  // Nothing was lost if the droplet had no reserved IP, or if the saved assignment still exists.
-  if (!savedAddress || (id !== undefined && id === savedAddress.assignmentId)) return;
+  // Nothing was lost if the droplet had no reserved IP, or if the assignment still exists.
+  if (!savedAddress || isImported() || (id !== undefined && id === savedAddress.assignmentId)) return;
 
   void log.warn(
     ip === savedAddress.ip

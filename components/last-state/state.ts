@@ -78,6 +78,13 @@ export class LastState {
     return urn in this.resources;
   }
 
+  /** Returns whether any resource has this ID, even a resource of the user's own. */
+  public hasId(id: string): boolean {
+    return Object.values(this.resources).some(
+      ({ outputs }) => outputs && "id" in outputs && outputs.id === id,
+    );
+  }
+
   public get urns(): string[] {
     return Object.keys(this.resources);
   }

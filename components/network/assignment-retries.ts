@@ -3,7 +3,8 @@
  * assignment creates nothing that is billed.
  * https://github.com/digitalocean/terraform-provider-digitalocean/issues/1034
  *
- * No other request is repeated. For the provider's other errors, `deploy` adds advice.
+ * An assignment that has taken effect is not repeated, because DigitalOcean would refuse it. The next update imports it: see
+ * assignment.ts. No other request is repeated. For the provider's other errors, `deploy` adds advice.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -20,8 +21,6 @@ const TEMPORARY_ERRORS = [
   /pending event/,
   // The action has failed.
   /unexpected state 'errored'/,
-  // The API does not show the new assignment yet.
-  /nil state/,
   // The API does not show the new IP yet.
   /\/reserved_ips\/\S+ 404 /,
 ];

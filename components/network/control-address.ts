@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ExistingCluster } from "../account/existing-cluster";
 import { raise } from "../common/errors";
 import { formerly } from "../common/former-urns";
-import { reservedIpProvider } from "./reserved-ip-provider";
+import { reservedIpOptions } from "./reserved-ip-options";
 
 interface ControlArgs {
   readonly errorPrefix: string;
@@ -27,8 +27,7 @@ export function controlAddress(
       // A separate `ReservedIpAssignment` assigns the IP to a droplet. Ignoring `dropletId` keeps this resource from
       // undoing that.
       {
-        parent,
-        provider: reservedIpProvider(tag),
+        ...reservedIpOptions(name, { found: existingCluster, sibling: tag }, parent),
         ignoreChanges: ["dropletId"],
         aliases: [formerly("reservedIp", name, parent)],
       },

@@ -7,22 +7,25 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
+import { providerOf } from "../common/provider-of";
 import { oncePerRun } from "../common/run";
-import { runsProviders } from "../surroundings/engine";
+
+export const IP_PROVIDER = "digitalocean-swarm-reserved-ips";
 
 /** The first request is sent at once. A droplet takes longer than this pause, so a new cluster loses no time. */
 const PAUSE_SECONDS = 10;
 
 /**
- * Returns the provider for a new `ReservedIp`.
+ * Returns the provider for a `ReservedIp`.
  *
- * @param sibling - Another DigitalOcean resource with the same parent.
- * @returns `undefined` if the user has chosen a provider for `sibling`. A copy of that provider could end up in another
+ * @param sibling - Another DigitalOcean resource of the cluster.
+ * @returns `undefined` unless `sibling` has the default provider. A copy of a user's provider could end up in another
  * account, because not all of its settings can be read.
  */
-export function reservedIpProvider(sibling: pulumi.CustomResource): pulumi.ProviderResource | undefined {
-  const hasUsersProvider = sibling.getProvider("digitalocean:index/reservedIp:ReservedIp") !== undefined;
-  return hasUsersProvider || !runsProviders() ? undefined : slowProvider();
+export async function reservedIpProvider(
+  sibling: pulumi.CustomResource,
+): Promise<pulumi.ProviderResource | undefined> {
+  return (await providerOf(sibling))?.isDefault ? slowProvider() : undefined;
 }
 
 /**
@@ -38,7 +41,7 @@ const slowProvider = oncePerRun(() => {
   // program. An Output that resolves to `undefined` prevents that.
   const endpoint = (key: string) => pulumi.output(config.get(key)) as pulumi.Output<string>;
 
-  return new digitalocean.Provider("digitalocean-swarm-reserved-ips", {
+  return new digitalocean.Provider(IP_PROVIDER, {
     token: config.getSecret("token"),
     apiEndpoint: endpoint("apiEndpoint"),
     spacesEndpoint: endpoint("spacesEndpoint"),

@@ -50,7 +50,7 @@ export interface NodePoolArgs extends VolumeSite, AddressSearch {
    * The cluster's firewall. It is created before the droplets and deleted after them, so no droplet ever runs
    * unprotected.
    */
-  readonly firewall: pulumi.Resource;
+  readonly firewall: pulumi.CustomResource;
   /**
    * Resolves once the `deleteData` argument has been stored in a swarm label. Replacing a droplet with volumes must wait
    * for this: the old node leaves the swarm first, and that step reads the label to learn which data may be deleted.
@@ -137,8 +137,9 @@ export class NodePool extends pulumi.ComponentResource {
       warnOfIgnoredEdits(node, { droplet, host }, volumes, args);
       void warnOfAddedTags(node, args.tags, args.found);
 
+      const { region, found, firewall } = args;
       const address = node.hasReservedIp
-        ? reserveAddress(`${name}-${node.index}`, args.region, droplet, {
+        ? reserveAddress(`${name}-${node.index}`, { region, found, sibling: firewall }, droplet, {
             parent: this,
             aliases: aliasesFor(String(node.index)),
           })

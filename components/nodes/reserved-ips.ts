@@ -1,8 +1,8 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
-import { assignmentRetries } from "../network/assignment-retries";
-import { reservedIpProvider } from "../network/reserved-ip-provider";
+import { assignReservedIp, type IpAssignment } from "../network/assignment";
+import { type IpOwner, reservedIpOptions } from "../network/reserved-ip-options";
 import type { SwarmNode } from "./node";
 
 /**
@@ -12,7 +12,7 @@ import type { SwarmNode } from "./node";
 export interface ReservedAddress {
   readonly ip: pulumi.Output<string>;
   /** Assigns the IP to the node's current droplet, after the given resources have been created or updated. */
-  assign(after: readonly pulumi.Resource[]): digitalocean.ReservedIpAssignment;
+  assign(after: readonly pulumi.Resource[]): IpAssignment;
 }
 
 /**
@@ -22,25 +22,23 @@ export interface ReservedAddress {
  */
 export function reserveAddress(
   name: string,
-  region: pulumi.Input<string>,
+  { region, ...owner }: IpOwner & { readonly region: pulumi.Input<string> },
   droplet: digitalocean.Droplet,
-  opts: Pick<pulumi.CustomResourceOptions, "parent" | "aliases">,
+  { parent, aliases }: { readonly parent: pulumi.Resource; readonly aliases: pulumi.Alias[] },
 ): ReservedAddress {
-  const { ipAddress } = new digitalocean.ReservedIp(
+  const reservedIp = new digitalocean.ReservedIp(
     name,
     { region },
-    { ...opts, provider: reservedIpProvider(droplet), ignoreChanges: ["dropletId", "region"] },
+    { ...reservedIpOptions(name, owner, parent), aliases, ignoreChanges: ["dropletId", "region"] },
   );
   return {
-    ip: ipAddress,
+    ip: reservedIp.ipAddress,
     assign(after) {
-      return new digitalocean.ReservedIpAssignment(
-        name,
-        { ipAddress, dropletId: droplet.id.apply(Number) },
-        // Never delete the assignment, because that would fail if the droplet no longer exists. It ends anyway when the
-        // IP is reassigned or released.
-        { ...opts, ...assignmentRetries(name), dependsOn: [...after], retainOnDelete: true },
-      );
+      return assignReservedIp(name, reservedIp, droplet.id.apply(Number), {
+        parent,
+        aliases,
+        dependsOn: [...after],
+      });
     },
   };
 }

@@ -31,8 +31,8 @@ export function supportsErrorHooks(): boolean {
   return !mockMonitor() && getStore?.().supportsErrorHooks === true;
 }
 
-/** Returns whether resources go to real providers, so that a provider's settings have an effect. */
-export const runsProviders = (): boolean => hasEngine();
+/** Returns whether this run can register transforms. Mocks cannot. */
+export const supportsTransforms = (): boolean => hasEngine() && !mockMonitor();
 
 /**
  * Returns the folder with Pulumi.yaml, or `undefined` if the run has no project. With `main` in Pulumi.yaml, the program

@@ -1,9 +1,9 @@
 /** The arguments of a `Swarm` with their defaults filled in, and the extra settings that a `SwarmCluster` passes to it. */
-import type * as digitalocean from "@pulumi/digitalocean";
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { ExistingCluster } from "../account/existing-cluster";
 import type { ClusterStacks } from "../last-state/stacks";
+import type { IpAssignment } from "../network/assignment";
 import type { Daemon } from "../nodes/daemon";
 import type { SshSettings } from "../ssh/resolve";
 import type { SwarmHosts } from "./args";
@@ -56,8 +56,8 @@ interface ClusterFacts {
    * the data-loss check on leaving reads `deleteData`.
    */
   readonly onPermitted: (command: pulumi.Resource) => void;
-  /** Called with the resource that assigns the reserved IP to the first manager. */
-  readonly onAssigned: (assignment: digitalocean.ReservedIpAssignment) => void;
+  /** Called with the assignment of the reserved IP to the first manager. */
+  readonly onAssigned: (assignment: IpAssignment) => void;
 }
 
 /** The hosts of a `Swarm`, with validated SSH settings. */

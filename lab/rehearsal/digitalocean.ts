@@ -120,7 +120,9 @@ function assignment(api: ApiClient): Handler {
         const { actions } = await api.call<{ actions: Action[] }>("GET", path);
         return actions.some(({ status }) => status === "in-progress") ? undefined : true;
       });
-      await api.act(`reserved_ips/${ipAddress}`, { type: "assign", droplet_id: dropletId });
+      // The program imports an assignment that has taken effect, but does so in a transform, which mocks do not run.
+      if ((await holder(inputs)) !== dropletId)
+        await api.act(`reserved_ips/${ipAddress}`, { type: "assign", droplet_id: dropletId });
       return { id: `${dropletId}-${ipAddress}`, outputs: {} };
     },
     // When an assignment is replaced, the IP already belongs to the new droplet, and must not be unassigned from it.

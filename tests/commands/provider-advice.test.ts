@@ -17,7 +17,7 @@ function advised(kind: string, error: string, parent = "digitalocean-swarm:index
   const advice = new ProviderAdvice();
   advice.onEvent({
     resourcePreEvent: {
-      metadata: { urn, type, new: { inputs: { publicKey, name: "web-1a2b3c4", ipAddress: "192.0.2.1" } } },
+      metadata: { urn, type, new: { inputs: { publicKey, name: "web-1a2b3c4" } } },
     },
   } as unknown as EngineEvent);
   return advice.addTo(urn, error);
@@ -37,7 +37,7 @@ test.each([
   [
     "ReservedIpAssignment",
     "actions: 422 (request) Droplet is already assigned to another reserved IP.",
-    "other than 192.0.2.1",
+    "adopts the assignment",
   ],
   ["Firewall", NIL_STATE, "the firewall web-1a2b3c4"],
   ["Vpc", "POST https://api/v2/vpcs: 504 timeout", "the VPC web-1a2b3c4"],

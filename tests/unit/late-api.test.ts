@@ -2,13 +2,16 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
-import { SwarmCluster } from "../../components";
+import { Account } from "../../components/account/account";
 import type { LastCluster } from "../../components/last-state/cluster";
+import { LastState } from "../../components/last-state/state";
+import { mayBeUnrecorded } from "../../components/network/assignment";
 import { isWorthRetrying } from "../../components/network/assignment-retries";
+import { forgottenIp } from "../../components/network/reserved-ip-options";
+import { IP_PROVIDER, reservedIpProvider } from "../../components/network/reserved-ip-provider";
 import { hostOf } from "../../components/nodes/addresses";
 import type { WantedNode } from "../../components/nodes/node";
-import * as mocked from "../../components/surroundings/mocked";
-import { CLUSTER, makeCluster, ONE_NODE } from "./cluster";
+import { makeCluster, ONE_NODE } from "./cluster";
 import { quiet, startRecording, valueOf } from "./mocks";
 import { after } from "./next-up";
 
@@ -84,68 +87,95 @@ describe("a droplet that is stored without addresses", () => {
 });
 
 describe("the provider of reserved IPs", () => {
-  const workers = { web: { count: 1, reservedIps: true } };
+  const DEFAULT = "default_4_80_1";
 
-  /** Returns the providers that a cluster has created, and the provider of each reserved IP and assignment. */
-  async function providersOf(
-    config: Record<string, string>,
-    options: () => pulumi.ComponentResourceOptions = () => ({}),
-  ) {
+  /** Returns the providers that are created for two IPs, if the engine says that their sibling has the named provider. */
+  async function providersBeside(providerName: string | undefined, config: Record<string, string> = {}) {
+    const getResource = () => {
+      if (providerName === undefined) throw Object.assign(new Error(), { details: "unknown resource" });
+      return { provider: `urn:pulumi:prod::shop::pulumi:providers:digitalocean::${providerName}::1-2-3` };
+    };
     const { resources } = await startRecording();
+    // Mocks answer this function themselves, without the provider.
+    jest.spyOn(pulumi.runtime, "invoke").mockImplementation(() => Promise.resolve().then(getResource));
     pulumi.runtime.setAllConfig(config);
-    jest.spyOn(mocked, "hasEngine").mockReturnValue(true);
     jest.replaceProperty(process, "env", {
       ...process.env,
       DIGITALOCEAN_TOKEN: "env",
       DIGITALOCEAN_API_URL: "env",
     });
-    new SwarmCluster("demo", { ...CLUSTER, ...ONE_NODE, workers }, options());
-    await quiet();
 
-    const providerOf = (type: string) =>
-      resources.filter(one => one.type.endsWith(type)).map(({ provider }) => provider);
-    const created = resources.filter(({ type }) => type === "pulumi:providers:digitalocean");
-    return { created, ips: providerOf(":ReservedIp"), assignments: providerOf(":ReservedIpAssignment") };
+    const tag = new digitalocean.Tag("demo");
+    const [first, second] = await Promise.all([reservedIpProvider(tag), reservedIpProvider(tag)]);
+    await quiet();
+    expect(first).toBe(second);
+    return resources.filter(({ type }) => type === "pulumi:providers:digitalocean");
   }
 
   test("pauses between requests, has no parent, and gets nothing from the environment", async () => {
-    const { created, ips, assignments } = await providersOf({});
-    expect(created.map(({ inputs, parent }) => [inputs, parent])).toEqual([
+    expect((await providersBeside(DEFAULT)).map(({ inputs, parent }) => [inputs, parent])).toEqual([
       [{ requestsPerSecond: "0.1" }, ""],
     ]);
-    expect(ips).toEqual(Array(2).fill("digitalocean digitalocean-swarm-reserved-ips"));
-    expect(assignments).toEqual(["", ""]);
   });
 
   test("gets the configured endpoint, and the configured token as a secret", async () => {
-    const { created } = await providersOf({
-      "digitalocean:token": "T",
-      "digitalocean:apiEndpoint": "http://api",
-    });
-    expect(created).toMatchObject([
+    const config = { "digitalocean:token": "T", "digitalocean:apiEndpoint": "http://api" };
+    expect(await providersBeside(DEFAULT, config)).toMatchObject([
       { inputs: { token: "T", apiEndpoint: "http://api" }, secrets: ["token"] },
     ]);
   });
 
-  const choices: Record<string, (provider: pulumi.ProviderResource) => pulumi.ComponentResourceOptions> = {
-    provider: provider => ({ provider }),
-    providers: provider => ({ providers: [provider] }),
-    parent: provider => ({
-      parent: new pulumi.ComponentResource("my:index:Site", "site", {}, { providers: [provider] }),
-    }),
-    transformations: provider => ({
-      transformations: [
-        ({ type, props, opts }) =>
-          type.startsWith("digitalocean:")
-            ? { props, opts: { ...opts, provider: opts.provider ?? provider } }
-            : undefined,
-      ],
-    }),
-  };
-  test.each(Object.entries(choices))("is the user's provider if `%s` chooses one", async (_name, choose) => {
-    const { created, ips } = await providersOf({}, () => choose(new digitalocean.Provider("mine")));
-    expect(created.map(({ name }) => name)).toEqual(["mine"]);
-    expect(ips).toEqual(["digitalocean mine", "digitalocean mine"]);
+  test.each(["team", "default", "default_account", undefined])(
+    "is not created for a cluster whose provider is %s",
+    async name => expect(await providersBeside(name)).toEqual([]),
+  );
+});
+
+describe("an import", () => {
+  const IP = "192.0.2.1";
+  const PREFIX = "urn:pulumi:prod::shop::digitalocean-swarm:index:SwarmCluster$digitalocean:index/a";
+  const ip = { [`${PREFIX}:ReservedIp::demo-control`]: { outputs: { id: IP, ipAddress: IP } } };
+  const droplet = { [`${PREFIX}:Droplet::demo-manager-0`]: { outputs: { id: "7" } } };
+  const assignmentTo = (dropletId: number) => ({
+    [`${PREFIX}:ReservedIpAssignment::demo-control`]: { outputs: { ipAddress: IP, dropletId } },
+  });
+  const ipProvider = { [`urn:pulumi:prod::shop::pulumi:providers:digitalocean::${IP_PROVIDER}`]: {} };
+
+  /** Returns an account whose API gives this answer about the IP, and the number of requests so far. */
+  async function accountWith(answer: object | string) {
+    const getReservedIp = jest.fn(() => {
+      if (typeof answer === "string") throw Object.assign(new Error(answer), { details: answer });
+      return answer;
+    });
+    await startRecording({ answers: { getReservedIp } });
+    return { account: new Account({}), requests: () => getReservedIp.mock.calls.length };
+  }
+
+  test.each([
+    ["the state lacks", { ...ip, ...droplet }, true],
+    ["replaces the recorded assignment", { ...ip, ...droplet, ...assignmentTo(6) }, true],
+    ["is recorded", { ...ip, ...droplet, ...assignmentTo(7) }, false],
+    ["has a new droplet", { ...ip, ...assignmentTo(6) }, false],
+    ["has a new IP", droplet, false],
+  ])("may be needed for an assignment that %s", (_title, resources, expected) => {
+    expect(mayBeUnrecorded({ ipAddress: IP, dropletId: 7 }, new LastState(resources))).toBe(expected);
+  });
+
+  test.each([
+    ["a refresh has dropped", assignmentTo(7), { region: "fra1" }, IP, 1],
+    ["this run's refresh may drop", { ...ip, ...assignmentTo(7), ...ipProvider }, { region: "fra1" }, IP, 1],
+    ["was deleted", assignmentTo(7), {}, undefined, 1],
+    ["has the user's provider", { ...ip, ...assignmentTo(7) }, { region: "fra1" }, undefined, 0],
+    ["is new", ipProvider, {}, undefined, 0],
+  ])("of an IP that %s", async (_title, resources, answer, importId, count) => {
+    const { account, requests } = await accountWith(answer);
+    expect(await forgottenIp("demo-control", new LastState(resources), account)).toBe(importId);
+    expect(requests()).toBe(count);
+  });
+
+  test("fails if it is unknown whether a dropped IP exists, because a new IP would change the cluster's address", async () => {
+    const { account } = await accountWith("500 Server Error");
+    await expect(forgottenIp("demo-control", new LastState(assignmentTo(7)), account)).rejects.toThrow("500");
   });
 });
 
@@ -153,7 +183,8 @@ test.each([
   ["POST https://api/v2/reserved_ips/192.0.2.1/actions: 422 Droplet already has a pending event.", true],
   ["POST https://api/v2/reserved_ips/192.0.2.1/actions: 404 (request) not found", true],
   ["unexpected state 'errored', wanted target 'completed'", true],
-  ["expected non-nil error with nil state during Create", true],
+  ["expected non-nil error with nil state during Create", false],
+  ["POST https://api/v2/reserved_ips/192.0.2.1/actions: 422 Droplet is already assigned", false],
   ["POST https://api/v2/reserved_ips/192.0.2.1/actions: 403 (request) not authorized", false],
   ["GET https://api/v2/droplets/7/actions: 404 (request) not found", false],
 ])("an assignment is repeated a few times, and only after a temporary error: %s", (error, isTemporary) => {

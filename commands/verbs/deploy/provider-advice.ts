@@ -60,8 +60,8 @@ const RULES: readonly Rule[] = [
   {
     types: ["ReservedIpAssignment"],
     errors: [/ 422 .*already/],
-    advice: step =>
-      `If the droplet has a reserved IP other than ${inputOf(step, "ipAddress")}, unassign that other IP in the control panel. Otherwise an earlier request has taken effect, and the next update adopts the assignment. In both cases, ${RUN_AGAIN}`,
+    advice: () =>
+      `The droplet already has a reserved IP. Run \`pulumi up\` again: if that is the right IP, the update adopts the assignment. If the error returns, unassign the droplet's reserved IP in the control panel, which interrupts all connections to that IP. Then repeat the update`,
   },
   {
     types: ["SshKey"],

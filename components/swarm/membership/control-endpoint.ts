@@ -1,8 +1,7 @@
-import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import { formerly } from "../../common/former-urns";
-import { assignmentRetries } from "../../network/assignment-retries";
+import { assignReservedIp } from "../../network/assignment";
 import type { HostFacts } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
 
@@ -24,20 +23,13 @@ export function assignToFirstManager(
 
   const name = `${namePrefix}-control`;
   const targetHost = isNew.apply(isUnassigned => (isUnassigned ? firstManager.host : joinedHost));
-  const assignment = new digitalocean.ReservedIpAssignment(
-    name,
-    { ipAddress: reservedIp.ipAddress, dropletId: targetHost.apply(({ dropletId }) => Number(dropletId)) },
-    // Never delete the assignment explicitly. DigitalOcean removes it when the IP is reassigned or when the droplet or
-    // IP is deleted, and a delete request would then fail.
-    {
-      parent,
-      ...assignmentRetries(name),
-      retainOnDelete: true,
-      deletedWith: reservedIp,
-      aliases: [formerly("reservedIpAssignment", name, parent)],
-    },
-  );
+  const dropletId = targetHost.apply(host => Number(host.dropletId));
+  const assignment = assignReservedIp(name, reservedIp, dropletId, {
+    parent,
+    deletedWith: reservedIp,
+    aliases: [formerly("reservedIpAssignment", name, parent)],
+  });
 
   args.cluster?.onAssigned(assignment);
-  return pulumi.all([assignment.ipAddress, joinedHost]).apply(([address]) => address);
+  return pulumi.all([assignment.resource.ipAddress, joinedHost]).apply(([address]) => address);
 }

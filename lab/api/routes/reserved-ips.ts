@@ -139,7 +139,7 @@ function checkUnlocked(reserved: ReservedIpRecord): void {
 
 /**
  * Returns the droplet with this id, after checking that the reserved IP can be assigned to it.
- * @throws 422 if the droplet does not exist, is busy, is in another region, or has another reserved IP.
+ * @throws 422 if the droplet does not exist, is busy, is in another region, or has a reserved IP, even this IP.
  */
 function assignable({ store, actions }: Context, id: number, reserved: ReservedIpRecord): DropletRecord {
   const droplet = store.droplets.get(id);
@@ -151,10 +151,9 @@ function assignable({ store, actions }: Context, id: number, reserved: ReservedI
     throw unprocessable("The Droplet and the reserved IP must be in the same region.");
   }
   if (droplet.isPrivate) throw unprocessable("The Droplet has no public network.");
-  const holdsAnother = store.reservedIps
-    .all()
-    .some(other => other !== reserved && (other.dropletId === id || other.nextDropletId === id));
-  if (holdsAnother) throw unprocessable("The Droplet already has a reserved IP.");
+  // The provider's test `TestReservedIPAssignmentCreateRetriedAssignAlreadyApplied` expects this answer to a repeated request.
+  const hasIp = store.reservedIps.all().some(other => other.dropletId === id || other.nextDropletId === id);
+  if (hasIp) throw unprocessable("Droplet is already assigned to another reserved IP.");
   return droplet;
 }
 

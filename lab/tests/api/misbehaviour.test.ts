@@ -65,11 +65,19 @@ test("assignments go wrong in the listed ways, and then work", async () => {
     const read = await lab.get<{ action?: ActionBody }>(`${path}/actions/${body.action?.id}`);
     return [status, read.body.action?.status, (await lab.get<Reserved>(path)).body.reserved_ip.droplet?.id];
   };
+  const unassign = async () => {
+    await lab.post(`${path}/actions`, { type: "unassign" });
+    await lab.settled();
+  };
 
   expect(await assign()).toEqual([422, undefined, undefined]);
   expect(await assign()).toEqual([201, "errored", undefined]);
   expect(await assign()).toEqual([201, undefined, id]);
+  await unassign();
   expect(await assign()).toEqual([201, "completed", undefined]);
+  // The assignment has taken effect despite the stale read, so it cannot be repeated.
+  expect(await assign()).toEqual([422, undefined, id]);
+  await unassign();
   expect(await assign()).toEqual([201, "completed", id]);
 });
 

@@ -4,6 +4,7 @@ import { ACCOUNT } from "./account/account";
 import { LEFTOVERS } from "./account/leftovers";
 import { REAL_API } from "./account/real-api";
 import { SMOKE } from "./account/smoke";
+import { TEAM_ACCOUNT } from "./account/team-account";
 import { ACCESS } from "./cluster/access";
 import { CHANGES } from "./cluster/changes";
 import { DELETION_PROTECTION, PROTECTED_REMOVAL } from "./cluster/deletion-protection";
@@ -169,7 +170,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ...inParts(SURVIVED, 1),
   WALKS,
   ACCOUNT,
-  ...inParts(REAL_API, 1),
+  ...inParts([...REAL_API, ...TEAM_ACCOUNT], 1),
   ...inParts(ACCESS, 1),
   PROJECTS,
   INSTALLED,

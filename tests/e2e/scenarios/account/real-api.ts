@@ -8,6 +8,7 @@ import { ask } from "../../clients/account-api";
 import { wellFormed } from "../../clients/swarm";
 import { DOMAIN } from "../../ingress/app";
 import { FAILED_CREATIONS } from "../../real-api/failed-creations";
+import { LOST_ASSIGNMENTS } from "../../real-api/lost-assignments";
 import { assertNothingLeft, countRequests, HOUR, inAccount, ONE_NODE, row, shell } from "../../real-api/user";
 import { needs, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
@@ -27,6 +28,10 @@ export const REAL_API: readonly Scenario[] = [
     run: afterFailedCreations,
   },
   {
+    name: "real API: the next deployment adopts an assignment of a reserved IP that Pulumi has not recorded",
+    run: afterLostAssignments,
+  },
+  {
     name: "real API: a user's own provider makes every resource, and reads late addresses",
     run: withOwnProvider,
   },
@@ -43,7 +48,7 @@ async function lagsTogether(world: World): Promise<void> {
   await world.lab.behave({
     ...LATE_ADDRESSES,
     reservedIpLagMs: 5000,
-    assignmentFailures: ["refused", "errored", "stale-read", "action-missing"],
+    assignmentFailures: ["refused", "errored", "action-missing"],
     removalMs: 75_000,
     releaseLagMs: HOUR,
   });
@@ -55,19 +60,15 @@ async function lagsTogether(world: World): Promise<void> {
   const [droplet] = await world.lab.droplets();
   assert.deepEqual(await inAccount(world, "reserved IP"), [world.output("controlEndpoint")]);
   assert.equal(world.node("manager-0").publicAddress, droplet?.publicAddress);
-  assert.equal(await countRequests(world, / POST \/v2\/reserved_ips\/\S+\/actions/), 4);
+  assert.equal(await countRequests(world, / POST \/v2\/reserved_ips\/\S+\/actions/), 3);
   assert.doesNotMatch(log, /keeps publicAddress/);
   const state = await resourcesOf(world);
   assert.equal(state.find(({ type }) => type.endsWith(":Droplet"))?.outputs?.ipv4Address, "");
   assert.doesNotMatch(JSON.stringify(state), /the-first-token/);
+  assert.match(String(state.find(({ type }) => type.endsWith(":ReservedIp"))?.provider), /-reserved-ips::/);
   row("a new reserved IP is 404 for 5 s", "succeeds", "none", "only the cluster's IP");
   row("a droplet has no addresses for 20 s", "succeeds", "none", "only the cluster");
-  row(
-    "assignments are refused, errored, stale, or lack their action",
-    "succeeds",
-    "none",
-    "only the cluster",
-  );
+  row("assignments are refused, errored, or lack their action", "succeeds", "none", "only the cluster");
 
   // The state still lacks the addresses in the first of these updates.
   for (const refresh of [false, true]) {
@@ -99,6 +100,12 @@ async function afterFailedCreations(world: World): Promise<void> {
 
   await world.destroy();
   await ask(world, "DELETE", `domains/${DOMAIN}`);
+  await assertNothingLeft(world);
+}
+
+async function afterLostAssignments(world: World): Promise<void> {
+  await world.selection.runSteps(LOST_ASSIGNMENTS, step => step(world));
+  await world.destroy({ refresh: true });
   await assertNothingLeft(world);
 }
 
