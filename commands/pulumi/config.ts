@@ -1,6 +1,6 @@
 /** Reads a stack's configuration with `pulumi config`, or from a file. */
 import { parse, pulumi, readFileOrStdin, type Source } from "./cli";
-import type * as Settings from "./settings";
+import type * as ProjectName from "./project-name";
 
 export interface Config {
   /** The name of the Pulumi project, which is the namespace of its own keys. Empty if that name is unknown. */
@@ -46,6 +46,10 @@ export async function readConfig(source: Source, file?: string): Promise<Config>
 
   // `status` loads this file, but rarely reads the configuration, and the tables would slow down its start.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
-  const { projectOf } = require("./settings") as typeof Settings;
-  return { project: projectOf(entries, { isFromFile: file !== undefined }), entries };
+  const { projectOf } = require("./project-name") as typeof ProjectName;
+  return { project: projectOf(valuesOf(entries), { isFromFile: file !== undefined }), entries };
+}
+
+export function valuesOf(entries: ConfigEntries): Record<string, unknown> {
+  return Object.fromEntries(Object.entries(entries).map(([key, { value }]) => [key, value]));
 }

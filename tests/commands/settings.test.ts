@@ -139,7 +139,7 @@ describe("the project", () => {
 
 test("the CLI's reader loads no SDK of Pulumi", () => {
   const script = `require("sucrase/register/ts");
-    for (const file of ["pulumi/settings", "pulumi/wanted", "verbs/env/stacks", "verbs/orphans/owner", "verbs/doctor/doctor"]) require("./commands/" + file);
+    for (const file of ["pulumi/settings", "pulumi/wanted", "verbs/env/stacks", "pulumi/project-name", "verbs/orphans/orphans", "verbs/doctor/doctor"]) require("./commands/" + file);
     console.log(Object.keys(require.cache).join("\\n"));`;
   const loaded = execFileSync(process.execPath, ["-e", script], {
     cwd: path.join(__dirname, "../.."),
