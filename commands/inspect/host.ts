@@ -6,7 +6,7 @@ import * as path from "node:path";
 import { printable } from "../../components/common/advice";
 import type { Problem } from "../../components/common/problem";
 import { type Inventory, parseInventory } from "../remote/inventory";
-import type { Ssh } from "../remote/ssh";
+import { HostError, type Ssh } from "../remote/ssh";
 import { parseEngineInfo, quotable } from "./engine-info";
 import type { EngineInfo } from "./engine-objects";
 import { parseTaskSockets, type TaskView } from "./listeners";
@@ -27,9 +27,6 @@ const SCRIPT = [
  * to fail.
  */
 const SECONDS = 120;
-
-/** Begins the error of a host that has accepted the login, but has not run the script. */
-export const COMMAND_REFUSED = "the login succeeded, but no command ran";
 
 /** The systemd unit of a Docker engine that does not run. */
 export interface EngineUnit {
@@ -111,7 +108,11 @@ export async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
   const startedAt = Date.now();
   const { code, stdout: printed, stderr } = await ssh.bash(name, SCRIPT, [name], { seconds: SECONDS });
   // A shell such as nologin explains itself on stdout.
-  if (code !== 0) throw new Error(`${COMMAND_REFUSED}: ${lastLine(stderr) || lastLine(printed)}`);
+  if (code !== 0)
+    throw new HostError(
+      "commandRefused",
+      `the login succeeded, but no command ran: ${lastLine(stderr) || lastLine(printed)}`,
+    );
 
   // Each line is `KEY<tab>VALUE`. A value is either `TOTAL FREE` in KiB, rows separated by `;`, or text.
   const fields = parseFields(printed);

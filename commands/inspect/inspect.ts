@@ -4,12 +4,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { eachOf } from "../common/process";
 import type { Cluster } from "../pulumi/cluster";
-import { type Ssh, TOO_SLOW } from "../remote/ssh";
+import { type Ssh, tooSlow } from "../remote/ssh";
 import { addContainerChecks } from "./containers";
 import { type HostView, inspectHost } from "./host";
 import { hasLeader, viewOf, workingManagers } from "./membership";
 import { type Probe, probeNetwork } from "./network";
-import { type Inspected, inspected, queryManager, querySwarm, type SwarmView } from "./swarm";
+import { failureOf, type Inspected, inspected, queryManager, querySwarm, type SwarmView } from "./swarm";
 
 /** The number of hosts that are inspected in parallel. */
 const AT_A_TIME = 24;
@@ -70,17 +70,20 @@ export async function inspectCluster(
   // The timeout for slow hosts grows with the time that the fastest host needed.
   let resolveFirstHostMs: (ms: number) => void;
   const firstHostMs = new Promise<number>(resolve => (resolveFirstHostMs = resolve));
-  const errorAfterTimeout = async (attemptStartedAt: number, error: string) => {
+  const timeoutFrom = async (attemptStartedAt: number) => {
     const [ms] = await Promise.all([firstHostMs, swarmResponded]);
     const remainingMs = attemptStartedAt + Math.max(SLOW_HOST_TIMEOUT_MS, SLOWER * ms) - Date.now();
-    return sleep(Math.max(remainingMs, ms), { error }, { ref: false });
+    return sleep(Math.max(remainingMs, ms), undefined, { ref: false });
   };
 
-  const endpoint = Promise.race([control, errorAfterTimeout(startedAt, "it did not respond in time")]);
+  const endpoint = Promise.race([
+    control,
+    timeoutFrom(startedAt).then(() => ({ error: "it did not respond in time" })),
+  ]);
   try {
     // Inspect the hosts, and then collect the managers' results.
     const results = await eachOf(cluster.nodes, AT_A_TIME, async ({ name }) => {
-      const host = await inspectUnlessOverloaded(ssh, name, errorAfterTimeout(Date.now(), TOO_SLOW));
+      const host = await inspectUnlessOverloaded(ssh, name, timeoutFrom(Date.now()));
       if ("view" in host) resolveFirstHostMs(Date.now() - startedAt);
       return [name, host] as const;
     });
@@ -126,7 +129,7 @@ async function inspectUnlessOverloaded(
   const timelyResult = await Promise.race([inspection, timeout.then(() => undefined)]);
   if (timelyResult) return timelyResult;
 
-  const overloaded = { error: TOO_SLOW };
+  const overloaded = failureOf(tooSlow());
   const login = inspected(ssh.bash(name, "true\n", [], { seconds: LOGIN_SECONDS }));
   const result = await Promise.race([
     inspection,

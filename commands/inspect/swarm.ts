@@ -9,7 +9,7 @@ import { CommandFailed, messageOf } from "../common/process";
 import { type Cluster, managerNames } from "../pulumi/cluster";
 import { Manager } from "../remote/manager";
 import { inSession, type Session } from "../remote/session";
-import type { Ssh } from "../remote/ssh";
+import { HostError, type Ssh } from "../remote/ssh";
 import { CONTROL } from "../remote/ssh-files";
 import type { DataView, OtherNode, WrittenFiles } from "./data";
 import type { EngineNode, EngineService, EngineTask } from "./engine-objects";
@@ -18,8 +18,15 @@ import type { Release } from "./releases";
 /** How long the control endpoint may take before the other managers are asked too. */
 const HEAD_START_MS = 3000;
 
+/** The reason why an inspection has failed. */
+export interface Failure {
+  readonly error: string;
+  /** Missing if the reason is known only from a text of `ssh` or of the host. */
+  readonly kind?: HostError["kind"];
+}
+
 /** The result of an inspection, or the reason why the inspection failed. */
-export type Inspected<View> = { readonly view: View } | { readonly error: string };
+export type Inspected<View> = { readonly view: View } | Failure;
 
 /** The managers' Raft group. The swarm can only be changed while more than half of the voters are reachable. */
 export interface Raft {
@@ -199,11 +206,19 @@ export function querySwarm<Action extends keyof Views>(
   };
 }
 
-/** Waits for an inspection, and returns either its result or the last line of its error. */
+/** Waits for an inspection, and returns either its result or its failure. */
 export async function inspected<View>(view: Promise<View>): Promise<Inspected<View>> {
   try {
     return { view: await view };
   } catch (error) {
-    return { error: messageOf(error).replace(/^[^]*\n/, "") };
+    return failureOf(error);
   }
+}
+
+/** Returns the last line of an error, with the error's kind. */
+export function failureOf(error: unknown): Failure {
+  return {
+    error: messageOf(error).replace(/^[^]*\n/, ""),
+    ...(error instanceof HostError && { kind: error.kind }),
+  };
 }

@@ -27,8 +27,22 @@ const NO_BANNER = "timed out during banner exchange";
 const SLOW_SECONDS = 40;
 const LONG_TIMEOUT = ["-o", `ConnectTimeout=${SLOW_SECONDS}`];
 
-/** The error of a host that is running, but too busy to respond. */
-export const TOO_SLOW = "it accepts connections, but did not respond in time";
+/** A failure that this package has diagnosed. The other failures of a login have only the text of `ssh`. */
+export class HostError extends Error {
+  /**
+   * @param kind - `tooSlow`: the host is running, but is too busy to respond. `commandRefused`: the host has accepted the
+   * login, but has not run the script.
+   */
+  public constructor(
+    public readonly kind: "tooSlow" | "commandRefused",
+    message: string,
+  ) {
+    super(message);
+  }
+}
+
+export const tooSlow = (): HostError =>
+  new HostError("tooSlow", "it accepts connections, but did not respond in time");
 
 /** Runs commands on the hosts of a cluster over SSH. */
 export class Ssh {
@@ -102,7 +116,7 @@ export class Ssh {
     let result = await attempt();
     if (this.isBusy(result)) result = await attempt(...LONG_TIMEOUT);
     this.logins.addResult(result);
-    if (this.isBusy(result)) throw new Error(TOO_SLOW);
+    if (this.isBusy(result)) throw tooSlow();
     if (result.code === null || result.code === NO_CONNECTION)
       throw new Error(/[^\n]+\n*$/.exec(result.stderr)?.[0].trim() ?? "the connection was lost");
     return result;

@@ -3,7 +3,7 @@ import type { CheckedService, DataView } from "../../commands/inspect/data";
 import type { EngineNode, EngineService, EngineTask } from "../../commands/inspect/engine-objects";
 import type { HostView } from "../../commands/inspect/host";
 import type { ClusterView } from "../../commands/inspect/inspect";
-import type { SwarmView } from "../../commands/inspect/swarm";
+import type { Failure, SwarmView } from "../../commands/inspect/swarm";
 import { readCluster } from "../../commands/pulumi/cluster";
 import type { ListedNode } from "../../components/swarm/membership/members";
 
@@ -131,7 +131,7 @@ export function membersOf(nodes: readonly EngineNode[]): ListedNode[] {
 /** Returns the view of a healthy cluster, with some changes. */
 export function found(
   swarm: Partial<SwarmView> = {},
-  hosts: Readonly<Record<string, HostView | string>> = {},
+  hosts: Readonly<Record<string, HostView | Failure | string>> = {},
 ): ClusterView {
   const names = CLUSTER.nodes.map(({ name }) => name);
   const nodes = names.map(name => engineNode(name));
@@ -155,7 +155,8 @@ export function found(
     hosts: new Map(
       names.map(name => {
         const host = hosts[name] ?? HOST;
-        return [name, typeof host === "string" ? { error: host } : { view: host }];
+        if (typeof host === "string") return [name, { error: host }];
+        return [name, "error" in host ? host : { view: host }];
       }),
     ),
   };

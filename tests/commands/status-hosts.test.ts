@@ -1,6 +1,7 @@
 /** `status` quotes a host's evidence, and gives one problem for one cause. */
-import { COMMAND_REFUSED, type HostView } from "../../commands/inspect/host";
+import type { HostView } from "../../commands/inspect/host";
 import type { ClusterView } from "../../commands/inspect/inspect";
+import type { Failure } from "../../commands/inspect/swarm";
 import type { AccountView } from "../../commands/verbs/status/account-view";
 import { buildReport, formatReport } from "../../commands/verbs/status/report";
 import { CLUSTER, engineNode, found, HOST, NOW } from "./fixtures";
@@ -13,14 +14,15 @@ const WAITING = {
   todo: "See `docker service ps`",
   awaitedNodes: ["id-of-web-0"],
 };
-const EXPIRED = `${COMMAND_REFUSED}: Password change required but no TTY available.`;
+const refused = (error: string): Failure => ({ kind: "commandRefused", error });
+const EXPIRED = refused("Password change required but no TTY available.");
 
 /** Returns the problems, each as one line. */
 const said = (view: ClusterView, account?: AccountView, cluster = CLUSTER) =>
   buildReport(cluster, view, NOW, account).findings.map(({ what, todo }) => `${what}. ${todo}`);
 const one = (pattern: RegExp) => [expect.stringMatching(pattern) as string];
 /** Returns a cluster in which web-0 is down, and its database waits. */
-const withDown = (host: HostView | string, nodes = NODES) =>
+const withDown = (host: HostView | Failure | string, nodes = NODES) =>
   found({ nodes, violations: [WAITING] }, { "web-0": host });
 const failed = (error: string, stack = ""): HostView => ({
   ...HOST,
@@ -60,12 +62,12 @@ test("a service that also waits for a node without a known problem keeps its own
 
 test.each([
   [EXPIRED, /`digitalocean-swarm ssh web-0`, and change the password/],
-  [`${COMMAND_REFUSED}: sudo: a password is required`, /sudo: a password is required.*fix that error/],
+  [refused("sudo: a password is required"), /sudo: a password is required.*fix that error/],
   ["root@203.0.113.60: Permission denied (publickey).", /authorized_keys/],
   ["Host key verification failed.", /Another SSH server/],
   ["ssh: connect to host 203.0.113.60 port 22: Connection refused", /restart ssh/],
   ["Connection closed by 203.0.113.60 port 22", /restart ssh/],
-])("a host that answers with %s is not down", (error, advice) => {
+])("a host that answers with %j is not down", (error, advice) => {
   for (const view of [found({}, { "web-0": error }), withDown(error)]) {
     expect(said(view)).toEqual(one(advice));
     expect(said(view).join()).not.toMatch(/is down|power|sshFrom/i);

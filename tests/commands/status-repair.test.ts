@@ -6,10 +6,10 @@ import type { EngineInfo, EngineNode } from "../../commands/inspect/engine-objec
 import type { HostView } from "../../commands/inspect/host";
 import type { ClusterView } from "../../commands/inspect/inspect";
 import type { Probe } from "../../commands/inspect/network";
-import type { SwarmView } from "../../commands/inspect/swarm";
+import { type Failure, failureOf, type SwarmView } from "../../commands/inspect/swarm";
 import type { Cluster } from "../../commands/pulumi/cluster";
 import { clusterOf } from "../../commands/pulumi/current-cluster";
-import { TOO_SLOW } from "../../commands/remote/ssh";
+import { tooSlow } from "../../commands/remote/ssh";
 import { buildReport, formatReport } from "../../commands/verbs/status/report";
 import { checked, CLUSTER, engineNode, found, HOST, membersOf, NOW, OUTPUTS } from "./fixtures";
 
@@ -20,7 +20,7 @@ const NAMES = CLUSTER.nodes.map(({ name }) => name);
 const MANAGERS = NAMES.slice(0, 3);
 const WITHOUT_AUTOLOCK: Cluster = { ...CLUSTER, unlockKey: undefined };
 
-type Hosts = Readonly<Record<string, HostView | string>>;
+type Hosts = Readonly<Record<string, HostView | Failure | string>>;
 
 const engineIn = (Swarm: EngineInfo["Swarm"]): HostView => ({
   ...HOST,
@@ -270,12 +270,12 @@ describe("a restart", () => {
   };
   const advisesRestart = (text: string) => /restart docker|reboot|power-cycle|restart the/i.test(text);
 
-  test.each<[string, HostView | string, Partial<SwarmView>]>([
+  test.each<[string, HostView | Failure, Partial<SwarmView>]>([
     ["lost rules", { ...LEADING, lostRules: "nat" }, {}],
     ["an old certificate", { ...LEADING, certificate: { from: new Date(0), to: NOW } }, {}],
     ["a block volume", { ...LEADING, problems: [mount] }, {}],
     ["its engine's clock", { ...LEADING, clockOffsets: { host: 0, engine: 86_400 } }, {}],
-    ["its load", TOO_SLOW, {}],
+    ["its load", failureOf(tooSlow()), {}],
     ["the overlay networks", LEADING, { overlay: { problems: [blocked], unchecked: [] } }],
     ["a removed manager", LEADING, { violations: [hidden] }],
   ])("of a manager because of %s is advised only while the quorum can spare it", (_, host, swarm) => {

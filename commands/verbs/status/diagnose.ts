@@ -114,7 +114,7 @@ function swarmProblems(evidence: Evidence, failures: readonly Finding[]): Findin
 
   if ("error" in swarm) {
     const hasCause = (name: string) =>
-      account.findings.some(({ about }) => about === name) || refusalOf(evidence.hostError(name) ?? "");
+      account.findings.some(({ about }) => about === name) || refusalOf(evidence.hostFailure(name));
     const isExplained = managers.every(({ name }) =>
       managers.length === 1 ? hasFailed(name) : hasCause(name),
     );

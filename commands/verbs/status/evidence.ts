@@ -3,7 +3,7 @@ import type { NodeOutput } from "../../../components/nodes/node";
 import type { HostView } from "../../inspect/host";
 import type { ClusterView } from "../../inspect/inspect";
 import { type Fault, faultOf, viewOf } from "../../inspect/membership";
-import type { SwarmView } from "../../inspect/swarm";
+import type { Failure, SwarmView } from "../../inspect/swarm";
 import type { Cluster } from "../../pulumi/cluster";
 import type { AccountView } from "./account-view";
 
@@ -28,9 +28,9 @@ export class Evidence {
   }
 
   /** Returns why a host could not be inspected. */
-  public hostError(name: string): string | undefined {
+  public hostFailure(name: string): Failure | undefined {
     const result = this.inspection.hosts.get(name) ?? { error: "the host was not inspected" };
-    return "error" in result ? result.error : undefined;
+    return "error" in result ? result : undefined;
   }
 
   /** Returns `undefined` if the node works, or if its host could not be inspected. */

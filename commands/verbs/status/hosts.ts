@@ -1,6 +1,7 @@
 /** Finds the problems of a host itself: its logins, disks, firewall rules, provisioning, memory and certificate. */
 import { hasLessFreeThan, percentUsed } from "../../inspect/facts";
-import { COMMAND_REFUSED, type HostView } from "../../inspect/host";
+import type { HostView } from "../../inspect/host";
+import type { Failure } from "../../inspect/swarm";
 import { CONSOLE, type Finding, onNode, reconcile, restartDocker, STATUS_AGAIN } from "./advice";
 import type { Evidence } from "./evidence";
 
@@ -10,44 +11,49 @@ import type { Evidence } from "./evidence";
  */
 const MIN_FRACTION = { memory: 0.05, certificate: 0.1 } as const;
 
-/** An SSH error that proves that a host is up. */
+/** A failure that proves that a host is up. */
 interface Refusal {
-  readonly error: RegExp;
+  readonly matches: (failure: Failure) => boolean;
   readonly todo: (name: string) => string;
 }
+
+/** Matches a text of `ssh`, or of the host's login. */
+const says = (pattern: RegExp) => (failure: Failure) => pattern.test(failure.error);
 
 /** The first match counts. Through a bastion, ssh calls a host that does not answer `UNKNOWN`. */
 const REFUSALS: readonly Refusal[] = [
   {
-    error: /password change required|password (has|is) expired/i,
+    matches: says(/password change required|password (has|is) expired/i),
     todo: name =>
       `Log in with \`digitalocean-swarm ssh ${name}\`, and change the password. After "Reset root password", the current password is in DigitalOcean's email`,
   },
   {
-    error: new RegExp(`^${COMMAND_REFUSED}`),
+    matches: ({ kind }) => kind === "commandRefused",
     todo: name =>
       `Log in with \`digitalocean-swarm ssh ${name}\`, and fix that error. If you get no shell, use ${CONSOLE}`,
   },
   {
-    error: /Permission denied|Too many authentication failures/,
+    matches: says(/Permission denied|Too many authentication failures/),
     todo: () =>
       `Open ${CONSOLE}, and check that \`~/.ssh/authorized_keys\` of the SSH user still has the cluster's key. \`journalctl -u ssh\` there shows why the login was refused`,
   },
   {
-    error: /Host key verification failed/,
+    matches: says(/Host key verification failed/),
     todo: () =>
       'Another SSH server answers at its address. If a service publishes the SSH port, see "SSH leads into a container" in docs/troubleshooting.md. If the droplet was rebuilt, replace the node',
   },
   {
-    error: /^ssh: connect to host .*Connection refused|Connection (closed|reset) by (?!UNKNOWN)\S+ port/,
+    matches: says(
+      /^ssh: connect to host .*Connection refused|Connection (closed|reset) by (?!UNKNOWN)\S+ port/,
+    ),
     todo: () =>
       `If the droplet has just started, wait a minute. Otherwise open ${CONSOLE}, and run \`systemctl restart ssh\`. \`journalctl -u ssh\` there shows the errors of sshd`,
   },
 ];
 
-/** Returns the kind of an SSH error that comes from the host itself. */
-export const refusalOf = (error: string): Refusal | undefined =>
-  REFUSALS.find(refusal => refusal.error.test(error));
+/** Returns the refusal that a failure stands for, if the failure comes from the host itself. */
+export const refusalOf = (failure: Failure | undefined): Refusal | undefined =>
+  failure && REFUSALS.find(refusal => refusal.matches(failure));
 
 /** Returns the problems of a host's disks and backups. */
 export function diskProblems(name: string, { problems, fullDisk, engine }: HostView): Finding[] {

@@ -3,7 +3,7 @@ import { ALLOW_ACCESS } from "../../../components/common/advice";
 import type { NodeOutput } from "../../../components/nodes/node";
 import type { HostView } from "../../inspect/host";
 import { type Fault, listingOf } from "../../inspect/membership";
-import { TOO_SLOW } from "../../remote/ssh";
+import type { Failure } from "../../inspect/swarm";
 import { type Advice, type Finding, STATUS_AGAIN } from "./advice";
 import { clockProblems } from "./clocks";
 import type { Evidence } from "./evidence";
@@ -18,9 +18,10 @@ const CAUSED_BY_OUTAGE: readonly Fault[] = ["noLeader", "pending", "slow"];
 /** Returns the one problem that keeps a node from working, or from being inspected. */
 export function nodeProblem(evidence: Evidence, node: NodeOutput): Finding | undefined {
   const host = evidence.host(node.name);
-  const problem = host
-    ? memberProblem(evidence, node, host)
-    : uninspectedHostProblem(evidence, node, evidence.hostError(node.name) ?? "");
+  const failure = evidence.hostFailure(node.name);
+  const problem = failure
+    ? uninspectedHostProblem(evidence, node, failure)
+    : host && memberProblem(evidence, node, host);
   return problem && { ...problem, about: node.name };
 }
 
@@ -63,16 +64,17 @@ function lostVolumes({ swarm }: Evidence, { nodeId }: NodeOutput, host: HostView
   return `, and its host does not have the ${names.length === 1 ? "volume" : "volumes"} ${names.join(", ")}`;
 }
 
-function uninspectedHostProblem(evidence: Evidence, node: NodeOutput, error: string): Diagnosis {
+function uninspectedHostProblem(evidence: Evidence, node: NodeOutput, failure: Failure): Diagnosis {
+  const { error } = failure;
   const { name, nodeId } = node;
   const { swarm, account } = evidence;
-  const refusal = refusalOf(error);
+  const refusal = refusalOf(failure);
   if (refusal)
     return {
       what: `${name} is up, but cannot be used over SSH (${error.replace(/\.$/, "")})`,
       todo: refusal.todo(name),
     };
-  if (error === TOO_SLOW)
+  if (failure.kind === "tooSlow")
     return {
       what: `${name} may be overloaded: ${error}`,
       todo: `Check its CPU and memory graphs in DigitalOcean's control panel, and ${STATUS_AGAIN}. If the node stays unresponsive, reboot its droplet`,

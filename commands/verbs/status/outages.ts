@@ -1,7 +1,6 @@
 /** Explains why no host responds to SSH. */
 import { ALLOW_ACCESS } from "../../../components/common/advice";
 import type { Problem } from "../../../components/common/problem";
-import { TOO_SLOW } from "../../remote/ssh";
 import { CHECK_BEFORE_RESTART } from "./advice";
 import type { Evidence } from "./evidence";
 import { refusalOf } from "./hosts";
@@ -14,7 +13,7 @@ export function sshOutageProblems({ inspection, account, managers }: Evidence): 
   const { hosts } = inspection;
   const { findings, running, blocked } = account;
   const errors = [...hosts].flatMap(([name, host]) =>
-    "error" in host && host.error !== TOO_SLOW ? { name, ...host } : [],
+    "error" in host && host.kind !== "tooSlow" ? { name, ...host } : [],
   );
   // Quote one host's error, preferably from a droplet that DigitalOcean reports as running.
   const first = errors.find(({ name }) => running?.includes(name)) ?? errors[0];
@@ -24,7 +23,7 @@ export function sshOutageProblems({ inspection, account, managers }: Evidence): 
   if (isExplainedByAccount) return [];
 
   const what = `this machine cannot connect to any node over SSH (${first.name}: ${first.error})`;
-  const [refusal, ...otherKinds] = new Set(errors.map(({ error }) => refusalOf(error)));
+  const [refusal, ...otherKinds] = new Set(errors.map(refusalOf));
   if (otherKinds.length > 0 || (refusal && hosts.size === 1)) return undefined;
   if (refusal) {
     const firstStep = first.error.includes("Connection refused")

@@ -1,7 +1,6 @@
 /** Explains a swarm that no manager can report on, and keeps any advice from costing the quorum. */
 import { REVERT_FIRST } from "../../../components/common/rollback";
 import { hasLeader, isStarting, runsAsManager } from "../../inspect/membership";
-import { TOO_SLOW } from "../../remote/ssh";
 import {
   CHECK_BEFORE_RESTART,
   type Finding,
@@ -143,7 +142,7 @@ function managersToFixBefore(evidence: Evidence, name: string): string[] {
 }
 
 function seemsAbsent(evidence: Evidence, name: string): boolean {
-  if (evidence.hostError(name) === TOO_SLOW) return true;
+  if (evidence.hostFailure(name)?.kind === "tooSlow") return true;
   return evidence.fault(name) !== undefined && !hasLeader(evidence.host(name));
 }
 

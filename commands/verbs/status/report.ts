@@ -6,7 +6,6 @@ import type { NodeOutput } from "../../../components/nodes/node";
 import { bytesText, table } from "../../common/table";
 import type { AnonymousVolume, Copy, FilesView } from "../../inspect/data";
 import { lastBackupTime, liveTasks, percentUsed, span, stackOf, taskCounts } from "../../inspect/facts";
-import { COMMAND_REFUSED } from "../../inspect/host";
 import type { ClusterView } from "../../inspect/inspect";
 import { type Release, releaseLines } from "../../inspect/releases";
 import type { JobStatus, Raft, SwarmView } from "../../inspect/swarm";
@@ -202,7 +201,7 @@ function nodeStatus(
     availability: swarmNode?.Spec.Availability,
     engine: swarmNode?.Description.Engine?.EngineVersion ?? view?.engine?.ServerVersion,
     containerd: view?.engine?.ContainerdCommit?.ID,
-    answers: host !== undefined && ("view" in host || host.error.startsWith(COMMAND_REFUSED)),
+    answers: host !== undefined && ("view" in host || host.kind === "commandRefused"),
     ...(view ? { disk: percentUsed(view.disk), memory: percentUsed(view.memory) } : {}),
     certificateEnds: view?.certificate?.to.toISOString(),
   };

@@ -50,7 +50,6 @@ interface ApiBalancer {
   readonly enable_proxy_protocol?: boolean;
 }
 
-const REDIRECT = "the redirect from HTTP to HTTPS";
 /** The provider treats a load balancer's `firewall` as computed, so no deployment undoes a change. */
 const KEEP_FILTERS =
   "Undo the change with `doctl compute load-balancer update`. To keep the change instead, run `pulumi up --refresh`";
@@ -72,8 +71,10 @@ export const compareBalancer: Comparison<SavedBalancer> = async (saved, { api })
       blocks: ["urls"],
     };
 
-  const changes = changesBetween(describe(saved), describe(await settingsOf(actual, saved, api)));
-  const blocksRequests = changes.missing.some(setting => setting !== REDIRECT);
+  const actualSettings = describe(await settingsOf(actual, saved, api));
+  const changes = changesBetween(describe(saved), actualSettings);
+  const neededSettings = describe({ ...saved, redirectHttpToHttps: false });
+  const blocksRequests = changesBetween(neededSettings, actualSettings).missing.length > 0;
   return (
     changed(subject, changes, `${REFRESH}, which undoes these changes`, blocksRequests ? ["urls"] : []) ??
     changed(subject, changedFilters(saved, actual), KEEP_FILTERS)
@@ -123,7 +124,7 @@ function describe(settings: Settings): string[] {
     ),
     ...(dropletTag ? [`the target tag ${dropletTag}`] : []),
     ...(check ? [`the health check of ${check.port}/${check.protocol} ${check.path ?? ""}`.trim()] : []),
-    ...(settings.redirectHttpToHttps ? [REDIRECT] : []),
+    ...(settings.redirectHttpToHttps ? ["the redirect from HTTP to HTTPS"] : []),
     ...(settings.enableProxyProtocol ? ["the PROXY protocol"] : []),
   ];
 }
