@@ -20,7 +20,7 @@ import { componentOf } from "../../pulumi/current-cluster";
 import { DROPLET, type Stack, type StateResource } from "../../pulumi/state";
 import type { AccountView } from "./account-view";
 import type { Finding } from "./advice";
-import { REFRESH, type Surroundings } from "./drift/difference";
+import { type DriftContext, REFRESH } from "./drift/difference";
 import { type Drift, findDrift } from "./drift/drift";
 import { checkLeftovers, type LeftoverReport } from "./leftovers";
 
@@ -42,7 +42,7 @@ const LIMITS: ApiLimits = { retries: 1, seconds: 12 };
  */
 const DRIFT_INTERVAL_MS = 60_000;
 
-type DriftFinder = (surroundings: Surroundings) => Promise<readonly [Drift, LeftoverReport]>;
+type DriftFinder = (context: DriftContext) => Promise<readonly [Drift, LeftoverReport]>;
 
 /** Reads what `status` needs from Pulumi only in some cases. */
 export interface PulumiReaders {
@@ -66,13 +66,13 @@ export function accountChecker(
   let last: { readonly found: Awaited<ReturnType<DriftFinder>>; readonly time: number } | undefined;
   const readConfig = () => (config ??= readers.readConfig());
 
-  async function recentDrift(account: Account, surroundings: Surroundings): ReturnType<DriftFinder> {
+  async function recentDrift(account: Account, context: DriftContext): ReturnType<DriftFinder> {
     if (last && Date.now() - last.time < DRIFT_INTERVAL_MS) return last.found;
 
     // Each check reads the state after its own requests, so the two checks cannot share a read.
     const readAgain = async () => (stack = await readers.readStack());
     const found = await Promise.all([
-      findDrift(cluster, stack.state, async () => (await readAgain()).state, surroundings),
+      findDrift(cluster, stack.state, async () => (await readAgain()).state, context),
       checkLeftovers(account, tag, stack, readAgain),
     ]);
     last = { found, time: Date.now() };
@@ -83,7 +83,7 @@ export function accountChecker(
     const view = await compareAccount(
       cluster,
       stack.state,
-      surroundings => recentDrift(account, surroundings),
+      context => recentDrift(account, context),
       account,
     );
     if (!account.hasNewToken) return view;

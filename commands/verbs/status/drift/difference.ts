@@ -16,7 +16,7 @@ export interface Difference {
 }
 
 /** What a comparison needs besides its resource. */
-export interface Surroundings {
+export interface DriftContext {
   readonly api: Api;
   readonly sshPort: number;
   /** The IDs of the cluster's droplets that were deleted. */
@@ -27,10 +27,7 @@ export interface Surroundings {
  * Compares a resource in the account with its outputs in Pulumi's state.
  * @throws CommandFailed if DigitalOcean refuses a request.
  */
-export type Comparison<Outputs> = (
-  saved: Outputs,
-  surroundings: Surroundings,
-) => Promise<Difference | undefined>;
+export type Comparison<Outputs> = (saved: Outputs, context: DriftContext) => Promise<Difference | undefined>;
 
 /** The settings that only the state has, and the settings that only the account has, each in words. */
 export interface Changes {

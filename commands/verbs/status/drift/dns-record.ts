@@ -1,6 +1,6 @@
 /** Compares the addresses that a name of the ingress has in DigitalOcean's DNS. */
 import { type Api, ApiRefusal } from "../../../common/api";
-import { changed, changesBetween, type Comparison, deleted, REFRESH, type Surroundings } from "./difference";
+import { changed, changesBetween, type Comparison, deleted, type DriftContext, REFRESH } from "./difference";
 
 interface SavedRecord {
   readonly id: string;
@@ -19,14 +19,11 @@ interface ApiRecord {
 }
 
 /** The records of each domain, so that one inspection of the account lists a domain only once. */
-const listings = new WeakMap<Surroundings, Map<string, ReturnType<typeof recordsOf>>>();
+const listings = new WeakMap<DriftContext, Map<string, ReturnType<typeof recordsOf>>>();
 
-export const compareRecord: Comparison<SavedRecord> = async (
-  { id, domain, name, type, value },
-  surroundings,
-) => {
+export const compareRecord: Comparison<SavedRecord> = async ({ id, domain, name, type, value }, context) => {
   const host = name === "@" ? domain : `${name}.${domain}`;
-  const records = await listOnce(surroundings, domain);
+  const records = await listOnce(context, domain);
   if (!records)
     return deleted(
       `the domain ${domain}`,
@@ -57,10 +54,10 @@ export const compareRecord: Comparison<SavedRecord> = async (
   return changed(`the DNS name ${host}`, changes, steps.join(". "));
 };
 
-function listOnce(surroundings: Surroundings, domain: string): Promise<ApiRecord[] | undefined> {
-  const byDomain = listings.get(surroundings) ?? new Map<string, ReturnType<typeof recordsOf>>();
-  const listing = byDomain.get(domain) ?? recordsOf(surroundings.api, domain);
-  listings.set(surroundings, byDomain.set(domain, listing));
+function listOnce(context: DriftContext, domain: string): Promise<ApiRecord[] | undefined> {
+  const byDomain = listings.get(context) ?? new Map<string, ReturnType<typeof recordsOf>>();
+  const listing = byDomain.get(domain) ?? recordsOf(context.api, domain);
+  listings.set(context, byDomain.set(domain, listing));
   return listing;
 }
 

@@ -8,7 +8,7 @@ import { componentOf } from "../../../pulumi/current-cluster";
 import type { StateResource } from "../../../pulumi/state";
 import { compareBalancer } from "./balancer";
 import { compareCertificate } from "./certificate";
-import type { Comparison, Difference, Path, Surroundings } from "./difference";
+import type { Comparison, Difference, DriftContext, Path } from "./difference";
 import { compareRecord } from "./dns-record";
 import { compareClusterFirewall, compareIngressFirewall } from "./firewall";
 
@@ -53,13 +53,13 @@ export async function findDrift(
   cluster: Cluster,
   state: readonly StateResource[],
   readStateAgain: () => Promise<readonly StateResource[]>,
-  surroundings: Surroundings,
+  context: DriftContext,
 ): Promise<Drift> {
   const unchecked = new Set<string>();
   const results = managedResources(cluster, state).map(async managed => {
     try {
       const { id, outputs } = managed.resource;
-      const difference = await managed.compare({ ...outputs, id } as never, surroundings);
+      const difference = await managed.compare({ ...outputs, id } as never, context);
       return difference ? [{ ...managed, difference }] : [];
     } catch (error) {
       // The token may lack the scope for only this type of resource.
