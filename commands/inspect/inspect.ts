@@ -21,6 +21,11 @@ const SLOW_HOST_TIMEOUT_MS = 15_000;
 const SLOWER = 3;
 /** A host that runs a command within this time is not overloaded. */
 const LOGIN_SECONDS = 5;
+/**
+ * The manager's checks send requests to the services, which the hosts would measure as the services' CPU load. So those
+ * checks wait for the hosts, but at most this long, because a host may be down.
+ */
+const WAIT_FOR_HOSTS_MS = 3000;
 
 /** The results of inspecting a cluster's swarm and hosts. */
 export interface ClusterView {
@@ -36,8 +41,6 @@ export interface ClusterView {
 interface InspectOptions {
   /** Whether the manager also requests each page, with its scripts and styles. */
   readonly checksAssets?: boolean;
-  /** Gets the state of the swarm as soon as it is known, and again if another manager's view replaces it. */
-  readonly onSwarm?: (swarm: SwarmView) => void;
 }
 
 /**
@@ -47,23 +50,27 @@ interface InspectOptions {
 export async function inspectCluster(
   cluster: Cluster,
   access: Ssh,
-  { checksAssets, onSwarm }: InspectOptions = {},
+  { checksAssets }: InspectOptions = {},
 ): Promise<ClusterView> {
   const done = new AbortController();
   const startedAt = Date.now();
   setMaxListeners(0, done.signal);
   const ssh = access.until(done.signal);
+  let resolveHostsInspected!: () => void;
+  const hostsInspected = new Promise<void>(resolve => (resolveHostsInspected = resolve));
+  const ready = Promise.race([hostsInspected, sleep(WAIT_FOR_HOSTS_MS, undefined, { ref: false })]);
+  const session = { cluster, ssh, ready, report: () => undefined };
+
   // Query the managers. If none responds, `swarmResponded` stays pending, so the timeout below never starts.
   const request = {
     action: "status",
     checks_assets: checksAssets,
     node_ids: nodeIdsByAddress(cluster),
   } as const;
-  const { control, first: firstResponse } = querySwarm(cluster, ssh, request);
+  const { control, first: firstResponse } = querySwarm(session, request);
   const swarmResponded = firstResponse.then(result =>
-    "view" in result ? onSwarm?.(result.view) : new Promise(() => undefined),
+    "view" in result ? undefined : new Promise(() => undefined),
   );
-  const session = { cluster, ssh, report: () => undefined };
   const completeSwarm = firstResponse.then(async result =>
     "view" in result ? { view: await addContainerChecks(session, result.view) } : result,
   );
@@ -87,6 +94,7 @@ export async function inspectCluster(
       if ("view" in host) resolveFirstHostMs(Date.now() - startedAt);
       return [name, host] as const;
     });
+    resolveHostsInspected();
     const hosts = new Map(results);
     const failed = results.flatMap(([, host]) => ("error" in host ? host : []));
     // If no host responds, do not wait for the longer timeout of the managers' connections.
@@ -98,12 +106,9 @@ export async function inspectCluster(
 
     let swarm = firstView;
     const betterView = await findBetterView(cluster, viewOf(firstView), hosts, manager =>
-      queryManager(cluster, ssh, request, manager),
+      queryManager(session, request, manager),
     );
-    if (betterView) {
-      onSwarm?.(betterView);
-      swarm = { view: await addContainerChecks(session, betterView) };
-    }
+    if (betterView) swarm = { view: await addContainerChecks(session, betterView) };
 
     return {
       swarm,

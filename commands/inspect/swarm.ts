@@ -151,9 +151,11 @@ export async function inspectSwarm<Action extends keyof Views>(
   preferred = CONTROL,
 ): Promise<Views[Action]> {
   const done = new AbortController();
-  const swarm = await querySwarm(cluster, ssh.until(done.signal), { action }, preferred).first.finally(() =>
-    done.abort(),
-  );
+  const swarm = await querySwarm(
+    { cluster, ssh: ssh.until(done.signal) },
+    { action },
+    preferred,
+  ).first.finally(() => done.abort());
   if ("error" in swarm) throw new CommandFailed(`no manager could report the swarm's state: ${swarm.error}`);
   return swarm.view;
 }
@@ -165,14 +167,16 @@ export interface ViewRequest<Action extends keyof Views> {
   readonly node_ids?: Readonly<Record<string, string>>;
 }
 
+/** A session whose progress is not shown. */
+type SilentSession = Omit<Session, "report">;
+
 /** Sends a request to one manager. */
 export async function queryManager<Action extends keyof Views>(
-  cluster: Cluster,
-  ssh: Ssh,
+  silent: SilentSession,
   request: ViewRequest<Action>,
   from: string,
 ): Promise<Views[Action]> {
-  const session = { cluster, ssh, report: () => undefined };
+  const session = { ...silent, report: () => undefined };
   return { ...(await Manager.request<Views[Action]>(session, request, from)), from };
 }
 
@@ -183,17 +187,17 @@ export async function queryManager<Action extends keyof Views>(
  * successful response of any manager, or the preferred manager's error if all fail.
  */
 export function querySwarm<Action extends keyof Views>(
-  cluster: Cluster,
-  ssh: Ssh,
+  session: SilentSession,
   request: ViewRequest<Action>,
   preferred = CONTROL,
 ): Record<"control" | "first", Promise<Inspected<Views[Action]>>> {
-  const query = (from: string) => queryManager(cluster, ssh, request, from);
+  const query = (from: string) => queryManager(session, request, from);
 
-  const fallbacks = [CONTROL, ...managerNames(cluster)].filter(host => host !== preferred);
+  const fallbacks = [CONTROL, ...managerNames(session.cluster)].filter(host => host !== preferred);
   const preferredResponse = query(preferred);
   const control = inspected(preferredResponse);
-  const fallbackResponse = Promise.race([control, sleep(HEAD_START_MS, {}, { ref: false })]).then(result =>
+  const headStart = Promise.resolve(session.ready).then(() => sleep(HEAD_START_MS, {}, { ref: false }));
+  const fallbackResponse = Promise.race([control, headStart]).then(result =>
     "view" in result ? preferredResponse : Promise.any(fallbacks.map(query)),
   );
 

@@ -61,6 +61,7 @@ export class Manager {
     const manager = new Manager(session, session.ssh.start(host, ["python3", "-BIS", "-c", LOADER, seconds]));
     const call = toPythonCall(request);
     manager.sendLine(packModules("cli.main", call.module));
+    if (session.ready) await Promise.race([session.ready, manager.exit]);
     manager.sendLine(JSON.stringify(call));
     const heartbeat = setInterval(() => manager.sendLine(""), HEARTBEAT_MS);
 

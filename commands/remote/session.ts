@@ -8,6 +8,8 @@ export interface Session {
   readonly ssh: Ssh;
   /** Shows a line of progress. */
   readonly report: (line: string) => void;
+  /** A manager gets a request only when this promise has resolved. The login does not wait. */
+  readonly ready?: Promise<unknown>;
 }
 
 /** Runs `act` with SSH access to the cluster's hosts. Progress messages are printed to stderr. */

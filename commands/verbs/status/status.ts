@@ -3,7 +3,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { EXIT_ERROR, EXIT_PROBLEM, type Json, print, show } from "../../common/print";
 import { inspectCluster } from "../../inspect/inspect";
+import { viewOf } from "../../inspect/membership";
 import type { Source } from "../../pulumi/cli";
+import type { Cluster } from "../../pulumi/cluster";
 import { readConfig } from "../../pulumi/config";
 import { readStack } from "../../pulumi/state";
 import { Ssh } from "../../remote/ssh";
@@ -27,18 +29,11 @@ export async function main(source: Source, options: Json & { readonly watch?: bo
   await Ssh.within(cluster, async ssh => {
     ssh.advisesAccess = false;
     do {
-      let urls: ReturnType<typeof checkUrls> | undefined;
-      const inspectSwarm = async () => {
-        const inspection = await inspectCluster(cluster, ssh, {
-          checksAssets: true,
-          onSwarm: swarm => {
-            urls = checkUrls(cluster, swarm);
-          },
-        });
-        return { inspection, ports: await checkPorts(cluster, inspection) };
-      };
-      const [{ inspection, ports }, account] = await Promise.all([inspectSwarm(), inspectAccount()]);
-      const report = buildReport(cluster, inspection, new Date(), account, ports, await urls);
+      const [{ inspection, ports, urls }, account] = await Promise.all([
+        inspectSite(cluster, ssh),
+        inspectAccount(),
+      ]);
+      const report = buildReport(cluster, inspection, new Date(), account, ports, urls);
       // Clear the screen only once the new report is ready, so that the previous report stays visible until then.
       if (options.watch && !options.json) print("\u001b[2J\u001b[H");
       show(options, report, formatReport);
@@ -46,4 +41,15 @@ export async function main(source: Source, options: Json & { readonly watch?: bo
       if (options.watch) await sleep(REDRAW_MS);
     } while (options.watch);
   });
+}
+
+/** Inspects the cluster, and only then requests its ports and URLs, so that the CPU samples do not include those requests. */
+async function inspectSite(cluster: Cluster, ssh: Ssh) {
+  const inspection = await inspectCluster(cluster, ssh, { checksAssets: true });
+  const swarm = viewOf(inspection.swarm);
+  const [ports, urls] = await Promise.all([
+    checkPorts(cluster, inspection),
+    swarm && checkUrls(cluster, swarm),
+  ]);
+  return { inspection, ports, urls };
 }
