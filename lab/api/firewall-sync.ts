@@ -130,13 +130,14 @@ export class FirewallSync {
     if (droplet?.status !== "active" || droplet.deleting) return;
     const { firewall, key } = this.current(id);
     if (this.applied.get(id) === key) return;
+    // The host's rules are unknown meanwhile, so even a change back to the former rules queues another update.
+    this.applied.delete(id);
     try {
       await this.hosts.applyFirewall(id, firewall);
       this.applied.set(id, key);
       this.failed.delete(id);
     } catch (error) {
       // The next change retries the update. Until then, the API reports the firewall's status as `failed`.
-      this.applied.delete(id);
       this.failed.add(id);
       this.log(`could not apply the firewall of droplet ${id}: ${messageOf(error)}`);
     }

@@ -67,6 +67,32 @@ describe("the rules on the hosts", () => {
     expect(lab.inbound(first.id)?.["tcp/2377"]).toEqual(both(first).sort());
   });
 
+  test("rules that come back while their removal is being applied are applied again", async () => {
+    const lab = await Lab.start();
+    const { id } = await lab.droplet();
+    const first = await lab.firewall({ droplet_ids: [id] });
+    const signal = new EventEmitter();
+    const applyFirewall = lab.hosts.applyFirewall.bind(lab.hosts);
+    lab.hosts.applyFirewall = async (...args) => {
+      lab.hosts.applyFirewall = applyFirewall;
+      const resumed = once(signal, "resume");
+      signal.emit("begun");
+      await resumed;
+      await applyFirewall(...args);
+    };
+
+    await Promise.all([once(signal, "begun"), lab.delete(`/v2/firewalls/${first.id}`)]);
+    const { body } = await lab.post<Answered>("/v2/firewalls", firewallRequest({ droplet_ids: [id] }));
+    // The lab compares the rules in the next turn.
+    await nextTurn();
+    signal.emit("resume");
+    await lab.settled();
+    expect(lab.inbound(id)).toEqual({ "tcp/22": ["192.0.2.0/24"] });
+    expect((await lab.get<Answered>(`/v2/firewalls/${body.firewall.id}`)).body.firewall.status).toBe(
+      "succeeded",
+    );
+  });
+
   test("a firewall that a host refuses has the status failed, and is applied at the next change", async () => {
     const lab = await Lab.start();
     const { id } = await lab.droplet();
