@@ -46,6 +46,7 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
     "The only droplet is gone": ["the recovery scenarios do the same"],
     "Copy the data from a replaced droplet": ["the recovery scenarios do the same"],
     "Abandoned copies": ["it needs a lost swarm"],
+    "The state is lost": ["lost-state.slow.test.ts pastes it", "lost-state.slow.test.ts pastes it"],
   },
   "docs/releases.md": {
     Releases: ["the scenario of the tutorial deploys a release"],
