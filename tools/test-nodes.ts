@@ -20,20 +20,20 @@ const NEWER = [
 ];
 /** The tests that make a graph and check it. */
 const TESTS = [
-  "graph",
-  "connections",
-  "inputs",
-  "keys",
-  "network",
-  "order",
-  "outputs",
-  "reconcile",
-  "rotation",
-  "swarm-alone",
+  "swarm-cluster",
+  "swarm/commands/connections",
+  "cluster/inputs",
+  "ssh/keys",
+  "network/network",
+  "swarm-cluster-order",
+  "cluster/outputs",
+  "swarm/membership/reconcile",
+  "swarm/membership/credentials",
+  "swarm/swarm",
   "two-clusters",
-  "when-commands-run",
+  "swarm/commands/when-commands-run",
 ].map(name => `tests/unit/${name}.test.ts`);
-const ERRORS = "tests/errors/runner.slow.test.ts";
+const ERRORS = "tests/unit/common/runner.slow.test.ts";
 const say = (line: string) => void process.stderr.write(`${line}\n`);
 
 async function main(): Promise<void> {

@@ -8,7 +8,7 @@ import { run } from "../../commands/common/process";
 import { quote } from "../../components/common/quote";
 import { waitFor } from "../../lab/engine/wait";
 import { commitAll, gitIn } from "../checkout";
-import { save } from "../compose/folder";
+import { save } from "../unit/helpers/compose/folder";
 
 const ROOT = path.resolve(__dirname, "../..");
 const CLI = [

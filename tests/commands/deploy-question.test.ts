@@ -5,7 +5,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import * as prompts from "../../commands/common/prompt";
 import { RECORD_VARIABLE } from "../../components/common/run-record";
 import { commitAll, gitIn } from "../checkout";
-import { save } from "../compose/folder";
+import { save } from "../unit/helpers/compose/folder";
 import { FakePrograms } from "./fake-programs";
 import { runCli } from "./in-process";
 

@@ -6,7 +6,7 @@ import type { EngineEvent } from "@pulumi/pulumi/automation";
 
 import { ProviderAdvice } from "../../commands/verbs/deploy/provider-advice";
 import { fingerprintOf } from "../../lab/api/routes/keys";
-import { ED25519 } from "../unit/key-pairs";
+import { ED25519 } from "../unit/helpers/key-pairs";
 
 const NIL_STATE = "expected non-nil error with nil state during Create of urn";
 const { publicKey } = ED25519;

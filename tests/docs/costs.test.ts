@@ -1,5 +1,5 @@
 import { SIZES } from "../../lab/api/catalog";
-import { DROPLET } from "../unit/mocks";
+import { DROPLET } from "../unit/helpers/mocks";
 import { pageAt } from "./pages";
 import { PAGES_WITH_PROGRAM, runProgramOf } from "./programs";
 

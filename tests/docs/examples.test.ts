@@ -5,7 +5,7 @@ import { CLUSTER } from "../../components/cluster/table";
 import type { Argument } from "../../components/common/kinds";
 import { readConfig } from "../../components/program/config";
 import { fencesOf } from "../../tools/markdown";
-import { configure, GOOD, setPath } from "../unit/stack-config";
+import { configure, GOOD, setPath } from "../unit/helpers/stack-config";
 import { pageAt, PAGES } from "./pages";
 import { examplesIn, keysOf } from "./yaml-examples";
 

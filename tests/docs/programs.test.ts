@@ -1,7 +1,7 @@
 import { readCluster } from "../../commands/pulumi/cluster";
-import { consume } from "../unit/consume-stack";
-import { FIRST_TOKENS, valueOf } from "../unit/mocks";
-import { lookInto, type Out } from "../unit/run-program";
+import { consume } from "../unit/helpers/consume-stack";
+import { FIRST_TOKENS, valueOf } from "../unit/helpers/mocks";
+import { lookInto, type Out } from "../unit/helpers/run-program";
 import { PAGES_WITH_PROGRAM, runProgramOf } from "./programs";
 
 test.each(PAGES_WITH_PROGRAM)("the program in %s exports what another stack and the CLI need", async page => {

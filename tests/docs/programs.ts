@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import * as path from "node:path";
 
 import { fencesOf } from "../../tools/markdown";
-import { quiet, type Recording, startRecording } from "../unit/mocks";
+import { quiet, type Recording, startRecording } from "../unit/helpers/mocks";
 import { pageAt } from "./pages";
 
 /** The pages whose first TypeScript block is a complete program with a cluster. */

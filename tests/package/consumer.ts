@@ -69,9 +69,10 @@ export async function runGraph(
   program: string,
   config: Readonly<Record<string, string>> = {},
 ): Promise<Graph> {
-  for (const file of ["package/run-graph", "unit/mock-cloud", "unit/unwrap"]) {
+  for (const file of ["package/run-graph", "unit/helpers/mock-cloud", "unit/helpers/unwrap"]) {
     const source = await readFile(path.join(ROOT, "tests", `${file}.ts`), "utf8");
-    const { outputText } = ts.transpileModule(source.replaceAll("../../components/", "digitalocean-swarm/"), {
+    const installed = source.replaceAll(/(\.\.\/)+components\//g, "digitalocean-swarm/");
+    const { outputText } = ts.transpileModule(installed, {
       compilerOptions: { module: ts.ModuleKind.Node16, target: ts.ScriptTarget.ES2022 },
     });
     await mkdir(path.join(into, path.dirname(file)), { recursive: true });

@@ -8,8 +8,8 @@ import { pathToFileURL } from "node:url";
 
 import * as pulumi from "@pulumi/pulumi";
 
-import { accountMocks } from "../unit/mock-cloud";
-import { unwrap } from "../unit/unwrap";
+import { accountMocks } from "../unit/helpers/mock-cloud";
+import { unwrap } from "../unit/helpers/unwrap";
 
 /** A resource as the program registered it, with its secrets unwrapped. */
 export interface Asked {

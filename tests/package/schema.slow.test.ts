@@ -4,7 +4,7 @@ import { ComponentProvider, getPulumiComponents } from "@pulumi/pulumi/provider/
 
 import * as plugin from "../../components/plugin";
 import { name, version } from "../../package.json";
-import { OUTPUTS } from "../unit/output-names";
+import { OUTPUTS } from "../unit/helpers/output-names";
 
 interface Property {
   readonly $ref?: string;

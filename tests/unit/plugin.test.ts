@@ -1,7 +1,7 @@
 import { SwarmCluster, SwarmStack } from "../../components";
 import { serveAsPlugin } from "../../components/common/run";
-import { CLUSTER, ONE_NODE } from "./cluster";
-import { quiet, startRecording, valueOf } from "./mocks";
+import { CLUSTER, ONE_NODE } from "./helpers/cluster";
+import { quiet, startRecording, valueOf } from "./helpers/mocks";
 
 const compose = '{"services":{"a":{"image":"a"}}}';
 

@@ -11,7 +11,7 @@ import { swarmPorts } from "../../components/network/ports";
 import { indices, resolvePool } from "../../components/nodes/resolve";
 import { rosterOf } from "../../components/swarm/membership/reconcile-pool";
 import { sampling } from "../sampling";
-import { faultsOf } from "./cluster";
+import { faultsOf } from "./helpers/cluster";
 
 fc.configureGlobal(sampling());
 

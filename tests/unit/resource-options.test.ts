@@ -7,10 +7,10 @@ import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 
 import { SwarmCluster, type SwarmClusterArgs, SwarmIngress } from "../../components";
-import { CLUSTER, makeCluster, ONE_NODE } from "./cluster";
-import { ED25519 } from "./key-pairs";
-import { DROPLET, quiet, type Recorded, type Recording, startRecording } from "./mocks";
-import { callTransforms } from "./transform-engine";
+import { CLUSTER, makeCluster, ONE_NODE } from "./helpers/cluster";
+import { ED25519 } from "./helpers/key-pairs";
+import { DROPLET, quiet, type Recorded, type Recording, startRecording } from "./helpers/mocks";
+import { callTransforms } from "./helpers/transform-engine";
 
 const COMPONENTS = path.join(__dirname, "../../components");
 const { publicKey, privateKey } = ED25519;

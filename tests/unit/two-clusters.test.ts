@@ -1,6 +1,6 @@
 import { SwarmCluster } from "../../components";
-import { CLUSTER } from "./cluster";
-import { COMMAND, quiet, startRecording } from "./mocks";
+import { CLUSTER } from "./helpers/cluster";
+import { COMMAND, quiet, startRecording } from "./helpers/mocks";
 
 test("two clusters of one program have no name in common, and nothing to do with each other", async () => {
   const world = await startRecording();

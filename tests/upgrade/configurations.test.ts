@@ -5,7 +5,7 @@ import { validate } from "../../components";
 import { readConfig } from "../../components/program/config";
 import { type Example, examplesIn, keysOf } from "../docs/yaml-examples";
 import { needing } from "../needs";
-import { configure, GOOD } from "../unit/stack-config";
+import { configure, GOOD } from "../unit/helpers/stack-config";
 import { commitOf, hasReleased, RELEASED, type Version } from "./released-program";
 
 const git = (...args: string[]) =>

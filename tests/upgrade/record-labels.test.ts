@@ -17,7 +17,7 @@ import * as ssh from "../../components/ssh/remote-program";
 import { checkoutWarnings } from "../../components/stack/preview/checkout";
 import { type LiveRelease, liveRelease } from "../../components/stack/preview/live";
 import * as mocked from "../../components/surroundings/mocked";
-import { startRecording } from "../unit/mocks";
+import { startRecording } from "../unit/helpers/mocks";
 import { recordsOf, SAMPLED_COMMITS } from "./samples";
 
 /** The keys that only the scripts on the managers read. tests/python/test_released_records.py tests those keys. */

@@ -7,7 +7,7 @@ import { configuredStacks } from "../../commands/verbs/env/stacks";
 import { readConfig } from "../../components/program/config";
 import { readCompose } from "../../components/stack/compose/compose";
 import { mapValues } from "../../components/stack/compose/tree";
-import { configure } from "../unit/stack-config";
+import { configure } from "../unit/helpers/stack-config";
 import { readSample, SAMPLE_STACK, SAMPLED_COMMITS, SAMPLES } from "./samples";
 
 const START = process.cwd();

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 
 import { sampling } from "../sampling";
-import { faultsOf } from "../unit/cluster";
+import { faultsOf } from "../unit/helpers/cluster";
 import { hasQuorum, type Model, START } from "./model";
 import { find, plan, sensible } from "./plan";
 import { wayOut } from "./ups";

@@ -1,8 +1,8 @@
 /** Runs `env` on a configuration that the Pulumi CLI encrypts. */
 import { spawnSync } from "node:child_process";
 
-import { save } from "../../compose/folder";
 import { needing } from "../../needs";
+import { save } from "../../unit/helpers/compose/folder";
 import { inStack } from "./stack";
 
 const withPulumi = needing("pulumi");

@@ -2,7 +2,7 @@ import { setValue } from "../../../commands/values/change";
 import { Values } from "../../../commands/values/values";
 import { groupsOf } from "../../../commands/verbs/env/groups";
 import { Disk } from "../../../components/stack/compose/load/disk";
-import { save } from "../../compose/folder";
+import { save } from "../../unit/helpers/compose/folder";
 import { inStack, stackWith } from "./stack";
 
 afterEach(() => jest.restoreAllMocks());

@@ -8,7 +8,7 @@ import { Values } from "../../../commands/values/values";
 import { readCompose, type Sources } from "../../../components/stack/compose/compose";
 import { mapValues } from "../../../components/stack/compose/tree";
 import { stackArgsFromConfig } from "../../../components/stack/stored-by-name";
-import { save } from "../../compose/folder";
+import { save } from "../../unit/helpers/compose/folder";
 
 let folder: string;
 beforeEach(() => void (folder = mkdtempSync(path.join(tmpdir(), "env-"))));

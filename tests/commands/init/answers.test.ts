@@ -3,7 +3,7 @@ import * as path from "node:path";
 
 import { parse } from "yaml";
 
-import { save } from "../../compose/folder";
+import { save } from "../../unit/helpers/compose/folder";
 import {
   APP,
   built,

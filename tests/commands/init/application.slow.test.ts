@@ -1,7 +1,7 @@
 import { existsSync, rmSync } from "node:fs";
 
 import type { Flags } from "../../../commands/verbs/init/questions";
-import type { Contents } from "../../compose/folder";
+import type { Contents } from "../../unit/helpers/compose/folder";
 import { APP, built, commit, interview, plainText, printed, programs, readBack, type Typed } from "./harness";
 
 describe("compose files", () => {

@@ -1,5 +1,5 @@
 /** Enter is harmless, and so is following the advice of `init`. */
-import type { Contents } from "../../compose/folder";
+import type { Contents } from "../../unit/helpers/compose/folder";
 import { built, interview, plainText, printed, programs, prompts, startOver } from "./harness";
 
 const compose = (services: string): Contents => ({ "compose.yaml": `services: { ${services} }` });

@@ -14,7 +14,7 @@ import type { Service } from "../../../components/stack/compose/table";
 import { type Api, createApi } from "../../../lab/api/server";
 import { NoHosts } from "../../../lab/hosts/none";
 import { Lab, TOKEN } from "../../../lab/tests/api/helpers";
-import { type Contents, save } from "../../compose/folder";
+import { type Contents, save } from "../../unit/helpers/compose/folder";
 import { FakePrograms } from "../fake-programs";
 
 /** Like the real one, `config set` removes one LF, and no CR, from the end of its input. */

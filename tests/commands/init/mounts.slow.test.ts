@@ -1,4 +1,4 @@
-import type { Contents } from "../../compose/folder";
+import type { Contents } from "../../unit/helpers/compose/folder";
 import { built, commit, interview, printed, programs, readBack } from "./harness";
 
 const MOUNTED = { "compose.yaml": built("volumes: [.:/app]") };

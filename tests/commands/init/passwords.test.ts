@@ -1,5 +1,5 @@
 import type { Flags } from "../../../commands/verbs/init/questions";
-import type { Contents } from "../../compose/folder";
+import type { Contents } from "../../unit/helpers/compose/folder";
 import { built, interview, plainText, printed, readBack, type Written } from "./harness";
 
 const database = (keys = "environment: [POSTGRES_PASSWORD=shop]") =>

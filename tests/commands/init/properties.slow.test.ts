@@ -8,8 +8,8 @@ import { firstDraft } from "../../../commands/verbs/init/application";
 import type { Change } from "../../../commands/verbs/init/draft/suggestion";
 import { apply, verify } from "../../../commands/verbs/init/draft/verify";
 import * as protection from "../../../commands/verbs/init/protection";
-import { read, save } from "../../compose/folder";
 import { sampling } from "../../sampling";
+import { read, save } from "../../unit/helpers/compose/folder";
 import {
   APP,
   built,

@@ -1,7 +1,7 @@
 import { existsSync, rmSync } from "node:fs";
 
 import type { Flags } from "../../../commands/verbs/init/questions";
-import type { Contents } from "../../compose/folder";
+import type { Contents } from "../../unit/helpers/compose/folder";
 import { APP, built, commit, interview, plainText, printed, programs, readBack, secrets } from "./harness";
 
 const REAL = "Lp3xN6cV1hJ5sD0fQ";

@@ -4,7 +4,7 @@ import * as path from "node:path";
 
 import execa from "execa";
 
-import { save } from "../../compose/folder";
+import { save } from "../../unit/helpers/compose/folder";
 import type { DirectStack } from "../clients/direct-stack";
 import type { Outside } from "../fixtures/outside";
 import { shell, sleeper } from "../fixtures/workloads";

@@ -1,7 +1,7 @@
 /** The application that a released commit deploys for the samples. It uses every feature that leaves a field in a record. */
 import { stringify } from "yaml";
 
-import type { Contents } from "../../compose/folder";
+import type { Contents } from "../../unit/helpers/compose/folder";
 
 export const dockerfileFrom = (baseImage: string): string => `FROM ${baseImage}
 COPY www /www

@@ -2,12 +2,12 @@
 import * as assert from "node:assert/strict";
 import * as path from "node:path";
 
-import { save } from "../../compose/folder";
 import { must } from "../../e2e/faults/fault";
 import { stacks } from "../../e2e/fixtures/with-stacks";
 import { mounting, onNode } from "../../e2e/fixtures/workloads";
 import type { World } from "../../e2e/runner/world";
 import { managers, workers } from "../../e2e/scenarios/cluster/configs";
+import { save } from "../../unit/helpers/compose/folder";
 import { programFor } from "../released-program";
 import { SAMPLES } from "../samples";
 

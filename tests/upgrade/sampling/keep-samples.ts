@@ -7,11 +7,11 @@ import { inflateSync } from "node:zlib";
 import execa from "execa";
 
 import { commitAll, gitIn } from "../../checkout";
-import { save } from "../../compose/folder";
 import { Outside } from "../../e2e/fixtures/outside";
 import { say } from "../../e2e/runner/make-world";
 import type { World } from "../../e2e/runner/world";
 import { managers } from "../../e2e/scenarios/cluster/configs";
+import { save } from "../../unit/helpers/compose/folder";
 import { type ConfigSpec, type RecordSample, SAMPLE_STACK, SAMPLES } from "../samples";
 import { applicationFiles, dockerfileFrom, ENV_FILE, LICENCE } from "./application";
 import { ReleasedProject } from "./released-project";

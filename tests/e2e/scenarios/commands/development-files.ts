@@ -3,7 +3,7 @@ import * as assert from "node:assert/strict";
 import * as path from "node:path";
 
 import { quote } from "../../../../components/common/quote";
-import { type Contents, save } from "../../../compose/folder";
+import { type Contents, save } from "../../../unit/helpers/compose/folder";
 import { pageOf } from "../../clients/https";
 import { type Example, withFirstExample } from "../../fixtures/first-example";
 import type { Scenario } from "../../runner/scenario";

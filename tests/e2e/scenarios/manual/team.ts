@@ -9,7 +9,7 @@ import { stringify } from "yaml";
 
 import { quote } from "../../../../components/common/quote";
 import { commitAll, gitIn } from "../../../checkout";
-import { save } from "../../../compose/folder";
+import { save } from "../../../unit/helpers/compose/folder";
 import { cli } from "../../clients/commands";
 import { ownAddress } from "../../clients/reader";
 import { pageAt } from "../../clients/traffic";

@@ -3,7 +3,7 @@ import * as assert from "node:assert/strict";
 import * as path from "node:path";
 
 import type { Release } from "../../../../commands/inspect/releases";
-import { save } from "../../../compose/folder";
+import { save } from "../../../unit/helpers/compose/folder";
 import { run, swarm as runCommand } from "../../clients/commands";
 import { failuresDuring, pageOf } from "../../clients/https";
 import { PASSPHRASE } from "../../clients/reader";

@@ -4,7 +4,7 @@ import * as path from "node:path";
 
 import execa from "execa";
 
-import { save } from "../../../compose/folder";
+import { save } from "../../../unit/helpers/compose/folder";
 import { command } from "../../clients/commands";
 import { POSTGRES } from "../../clients/ledger";
 import { AppStack } from "../../fixtures/app-stack";

@@ -1,0 +1,169 @@
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import * as path from "node:path";
+
+import * as pulumi from "@pulumi/pulumi";
+import { parse } from "yaml";
+
+import { stackFiles } from "../../../components/common/pulumi-stacks";
+import { readConfig } from "../../../components/program/config";
+import { ignoredSettingWarnings } from "../../../components/program/ignored-settings";
+import type { Tree } from "../../../components/stack/compose/tree";
+import { save } from "../helpers/compose/folder";
+import { startRecording } from "../helpers/mocks";
+
+const START = process.cwd();
+const BASE = `config:
+  blog:region: fra1
+  blog:managers: { count: 1 }
+  blog:firewall: { sshFrom: [203.0.113.7] }
+`;
+const PROTECTION = "`blog:deletionProtection: true` instead, indented below `config:` in Pulumi.prod.yaml";
+
+let dir = "";
+let warnings: string[] = [];
+beforeEach(() => {
+  dir = realpathSync(mkdtempSync(path.join(tmpdir(), "ignored-")));
+  process.chdir(save(dir, { "Pulumi.yaml": "name: blog\nruntime: nodejs\n" }));
+});
+afterEach(() => {
+  process.chdir(START);
+  rmSync(dir, { recursive: true });
+});
+
+/** Saves a Pulumi stack's file, and passes its `config` to the program as Pulumi does. */
+async function configureFrom(text: string, project = "blog", file = "Pulumi.prod.yaml"): Promise<void> {
+  save(dir, { [file]: text });
+  ({ warnings } = await startRecording());
+  await pulumi.runtime.setMocks(
+    { call: () => ({}), newResource: () => ({ id: "", state: {} }) },
+    project,
+    "prod",
+  );
+  const { config } = parse(text) as { config: Tree };
+  const entries = Object.entries(config).map(
+    ([key, value]) =>
+      [
+        key.includes(":") ? key : `${project}:${key}`,
+        typeof value === "string" ? value : JSON.stringify(value),
+      ] as const,
+  );
+  pulumi.runtime.setAllConfig(Object.fromEntries(entries));
+}
+
+async function warningsOf(lines: string): Promise<string[]> {
+  await configureFrom(`${BASE}${lines}\n`);
+  readConfig();
+  return warnings;
+}
+
+test.each([
+  ["  shop:deletionProtection: true", "this project is named blog"],
+  ["  former-name:deletionProtection: true", "this project is named blog"],
+  ["blog:deletionProtection: true", "it stands outside `config` in Pulumi.prod.yaml"],
+  ["deletionProtection: true", "it stands outside `config` in Pulumi.prod.yaml"],
+  [
+    "digitalocean-swarm:deletionProtection: true",
+    "it stands outside `config` in Pulumi.prod.yaml, and because this project is named blog",
+  ],
+  [
+    "\u00a0\u00a0blog:deletionProtection: true",
+    "its line has a no-break space, which YAML reads as a part of the key",
+  ],
+  [
+    "  \u00a0blog:deletionProtection: true",
+    "its line has a no-break space, which YAML reads as a part of the key",
+  ],
+])("%j gives a warning, whose corrected line takes effect", async (line, cause) => {
+  const key = line.replace(": true", "").trim();
+  const [warning = "", ...others] = await warningsOf(line);
+  expect([warning, others]).toEqual([`${key} is ignored, because ${cause}. Write ${PROTECTION}`, []]);
+  expect(readConfig().args.deletionProtection).toBeUndefined();
+
+  expect(await warningsOf(`  ${/Write `(.*?)`/.exec(warning)?.[1]}`)).toEqual([]);
+  expect(readConfig().args.deletionProtection).toBe(true);
+});
+
+test("each ignored setting gets its own warning, which shows no text of the value", async () => {
+  const lines = `  shop:logRetention: { days: 14 }
+  shop:tags: [hunter2]
+  old:volumeBackups: { password: hunter2 }
+  old:project: hunter2
+blog:cloudInit: |
+  #cloud-config
+  password: hunter2`;
+  expect((await warningsOf(lines)).map(warning => /Write (.*) instead/.exec(warning)?.[1])).toEqual([
+    "`blog:logRetention: { days: 14 }`",
+    "`blog:tags:` with its value",
+    "`blog:volumeBackups:` with its value",
+    "`blog:project:` with its value",
+    "`blog:cloudInit:` with its value",
+  ]);
+});
+
+test("the advice does not lead to a duplicate key", async () => {
+  expect(await warningsOf("  shop:managers: { count: 3 }")).toEqual([
+    expect.stringContaining("The configuration also has blog:managers. Put the value that you want there"),
+  ]);
+});
+
+test("the warnings explain the missing keys of a renamed project", async () => {
+  await configureFrom(BASE, "journal");
+  expect(readConfig).toThrow("region: is missing");
+  expect(warnings.map(warning => warning.split(" ")[0])).toEqual([
+    "blog:region",
+    "blog:managers",
+    "blog:firewall",
+  ]);
+});
+
+test("a setting outside `config` is found in Pulumi.yaml, and in the folder `stackConfigDir`", async () => {
+  save(dir, { "Pulumi.yaml": "name: blog\nstackConfigDir: stacks\nblog:imageStore: true\n" });
+  await configureFrom(`${BASE}deletionProtection: true\n`, "blog", "stacks/Pulumi.prod.yaml");
+  readConfig();
+  expect(warnings).toEqual([
+    expect.stringMatching(/^deletionProtection .* outside `config` in Pulumi.prod.yaml/),
+    expect.stringMatching(/^blog:imageStore .* outside `config` in Pulumi.yaml/),
+  ]);
+});
+
+test.each([
+  ["providers", "  aws:region: us-east-1\n  gcp:project: a\n  gcp:region: b\n  civo:region: FRA1"],
+  ["a provider's object", "  proxmoxve:ssh: { agent: true }\n  pulumi:tags: { team: web }"],
+  ["a misplaced key of a provider", "aws:region: us-east-1"],
+  ["another type of value", "  queue:workers: 4\n  db:backup: true\n  chat:alerts: { channel: ops }"],
+  ["common words", "  site:name: Blog\n  site:maintenance: true"],
+  ["keys that are not ours", "  shop:colour: red\nblog:colour: red\n  \nconstructor: 1"],
+  ["Pulumi's own top-level keys", "encryptionsalt: v1:x\nsecretsprovider: passphrase\nenvironment: [shared]"],
+  ["an anchor", "workers:\n  small: &small { count: 1 }"],
+])("no warning is given for %s", async (_, lines) => {
+  expect(await warningsOf(lines)).toEqual([]);
+});
+
+test("no warning is given for a key that the user's own code reads", async () => {
+  // This file is searched too, so it must not contain the call itself.
+  const namespace = "db";
+  expect(await warningsOf("  db:deletionProtection: true")).toHaveLength(1);
+
+  save(dir, { "index.mjs": `new pulumi.Config('${namespace}').getBoolean('deletionProtection'); // "shop"` });
+  expect(await warningsOf("  db:deletionProtection: true\n  shop:deletionProtection: true")).toEqual([
+    expect.stringMatching(/^shop:deletionProtection is ignored/),
+  ]);
+});
+
+const projects = execFileSync("git", ["ls-files", "*Pulumi.yaml"], { encoding: "utf8" }).trim().split("\n");
+
+test.each(projects)("the project of %s gives no warning", async file => {
+  const text = readFileSync(path.join(START, file), "utf8").replace("${PROJECT}", "blog");
+  const { name } = parse(text) as { name: string };
+  save(dir, { "Pulumi.yaml": text });
+
+  const stackTexts = [...stackFiles(path.dirname(path.join(START, file))).values()].map(stackFile =>
+    readFileSync(stackFile, "utf8").replaceAll("${PROJECT}", "blog"),
+  );
+  for (const stackText of ["config: {}", ...stackTexts]) {
+    await configureFrom(stackText, name);
+    expect(ignoredSettingWarnings()).toEqual([]);
+  }
+});
