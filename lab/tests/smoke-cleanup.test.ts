@@ -3,7 +3,7 @@ import * as path from "node:path";
 
 import execa from "execa";
 
-import { FakePrograms } from "../../tests/commands/fake-programs";
+import { FakePrograms } from "../../tests/commands/helpers/fake-programs";
 import { Lab } from "./api/helpers";
 
 const ROOT = path.join(__dirname, "../..");

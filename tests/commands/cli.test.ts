@@ -4,8 +4,8 @@ import { createServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { needing } from "../needs";
-import { FakePrograms } from "./fake-programs";
-import { OUTPUTS } from "./fixtures";
+import { FakePrograms } from "./helpers/fake-programs";
+import { OUTPUTS } from "./helpers/fixtures";
 
 let fake: FakePrograms;
 afterEach(() => fake.remove());

@@ -5,8 +5,8 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 
 import { Api } from "../../commands/common/api";
-import { run } from "./commands-in-lab";
-import { LabAccount, StackInLab } from "./stack-in-lab";
+import { run } from "./helpers/commands-in-lab";
+import { LabAccount, StackInLab } from "./helpers/stack-in-lab";
 
 const CHANGING = ["access allow 192.0.2.7", "access revoke", "image --from no-such-image"];
 const COMMANDS = ["status", "orphans", "doctor --address 192.0.2.7", ...CHANGING];

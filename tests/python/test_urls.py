@@ -1,4 +1,7 @@
-"""The alerts' check of URLs. tests/commands/urls.test.ts gives the same cases to `up` and `status`."""
+"""The alerts' check of URLs.
+
+tests/unit/network/url-check.test.ts gives the same cases to `up` and `status`.
+"""
 
 import json
 import random

@@ -3,8 +3,8 @@ import { mkdirSync } from "node:fs";
 
 import { Disk, FilesChanged } from "../../commands/remote/disk";
 import { Ssh } from "../../commands/remote/ssh";
-import { FakePrograms } from "../commands/fake-programs";
-import { CLUSTER } from "../commands/fixtures";
+import { FakePrograms } from "../commands/helpers/fake-programs";
+import { CLUSTER } from "../commands/helpers/fixtures";
 
 const PROGRAMS = {
   ssh: 'shift 5\nexec bash -c "$*"',

@@ -10,8 +10,8 @@ import type { Cluster } from "../../commands/pulumi/cluster";
 import { Ssh } from "../../commands/remote/ssh";
 import { buildReport, type StatusReport } from "../../commands/verbs/status/report";
 import { unlock } from "../../commands/verbs/unlock";
-import { FakePrograms } from "../commands/fake-programs";
-import { CLUSTER, engineNode, found, membersOf, OUTPUTS } from "../commands/fixtures";
+import { FakePrograms } from "../commands/helpers/fake-programs";
+import { CLUSTER, engineNode, found, membersOf, OUTPUTS } from "../commands/helpers/fixtures";
 
 /**
  * Fakes that run every host on this machine. A folder for each host has its engine's answers; without one it is unreachable.

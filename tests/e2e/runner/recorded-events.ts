@@ -1,11 +1,11 @@
-/** Records Pulumi's events for tests/commands/deploy-screens.test.ts, if RECORD_EVENTS is set. */
+/** Records Pulumi's events for tests/commands/verbs/deploy/screen.test.ts, if RECORD_EVENTS is set. */
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
 import { quote } from "../../../components/common/quote";
 import type { Reader } from "../clients/reader";
 
-const FOLDER = path.resolve(__dirname, "../../commands/deploy-screens");
+const FOLDER = path.resolve(__dirname, "../../commands/helpers/recorded-events");
 /** The other fields have the resources' inputs and outputs, with paths of the recording machine. */
 const FIELDS = [
   ...["sequence", "diagnosticEvent", "resourcePreEvent", "resOutputsEvent", "resOpFailedEvent"],

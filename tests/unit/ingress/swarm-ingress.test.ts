@@ -4,7 +4,7 @@ import { SwarmCluster, SwarmIngress, type SwarmIngressArgs } from "../../../comp
 import { zoneOf } from "../../../components/ingress/dns";
 import { loginsIn } from "../../../components/stack/logins";
 import { unservedUrlErrors } from "../../../components/stack/served-names";
-import { FakePrograms } from "../../commands/fake-programs";
+import { FakePrograms } from "../../commands/helpers/fake-programs";
 import { CLUSTER } from "../helpers/cluster";
 import { type MockOptions, quiet, type Recording, startRecording, valueOf } from "../helpers/mocks";
 import { after } from "../helpers/next-up";
