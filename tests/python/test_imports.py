@@ -1,6 +1,6 @@
 """Each module that a node starts can be imported in a new interpreter, from only the files that the node has.
 
-tests/scripts/packed-modules.test.ts checks the modules that the CLI sends.
+tests/scripts/commands/remote/packed-modules.test.ts checks the modules that the CLI sends.
 """
 
 import ast

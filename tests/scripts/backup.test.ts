@@ -1,7 +1,7 @@
 import { existsSync, statSync, utimesSync } from "node:fs";
 
 import type { Inputs } from "../../components/swarm/commands/script";
-import { FakeHost, type Outcome } from "./fake-host";
+import { FakeHost, type Outcome } from "./helpers/fake-host";
 
 const SETTINGS = "etc/backup.json";
 const TIMER = "units/digitalocean-swarm-backup.timer";

@@ -1,5 +1,5 @@
-import { refuse } from "./engine-objects";
-import { FakeHost } from "./fake-host";
+import { refuse } from "./helpers/engine-objects";
+import { FakeHost } from "./helpers/fake-host";
 import {
   bootstrap,
   broken,
@@ -11,8 +11,8 @@ import {
   stranded,
   withState,
   worker,
-} from "./generation-hosts";
-import { listen, nobody } from "./machine";
+} from "./helpers/generation-hosts";
+import { listen, nobody } from "./helpers/machine";
 
 describe("a later generation, on a host that is in no swarm", () => {
   test("is a new swarm, and the host notes its generation", async () => {

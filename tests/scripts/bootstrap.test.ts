@@ -1,6 +1,6 @@
-import { BOOTSTRAP, LABELS, REPORT } from "./bootstrap-input";
-import { NO_LEADER, refuse } from "./engine-objects";
-import { FakeHost, where } from "./fake-host";
+import { BOOTSTRAP, LABELS, REPORT } from "./helpers/bootstrap-input";
+import { NO_LEADER, refuse } from "./helpers/engine-objects";
+import { FakeHost, where } from "./helpers/fake-host";
 
 const inits = (host: FakeHost) => host.engine.changes.filter(change => change.startsWith("init"));
 

@@ -1,6 +1,6 @@
 import { existsSync, utimesSync } from "node:fs";
 
-import { FakeHost } from "./fake-host";
+import { FakeHost } from "./helpers/fake-host";
 
 const PULLED = { RepoTags: ["web:1"], RepoDigests: ["web@sha256:1"] };
 const DENIED = new Error("pull access denied");

@@ -1,6 +1,6 @@
-import { dropIn, manager, port, restarts, serve } from "./docker-api-host";
-import { refuse } from "./engine-objects";
-import type { FakeEngine } from "./fake-engine";
+import { dropIn, manager, port, restarts, serve } from "./helpers/docker-api-host";
+import { refuse } from "./helpers/engine-objects";
+import type { FakeEngine } from "./helpers/fake-engine";
 
 type Others = Readonly<Record<string, "reachable" | "unreachable">>;
 /** Makes a manager whose swarm has these other managers, by node ID. */

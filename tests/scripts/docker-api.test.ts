@@ -1,8 +1,8 @@
 import { rmSync, statSync } from "node:fs";
 import * as path from "node:path";
 
-import { DROP_IN, dropIn, manager, port, restarts, serve, UNIT } from "./docker-api-host";
-import type { FakeHost } from "./fake-host";
+import { DROP_IN, dropIn, manager, port, restarts, serve, UNIT } from "./helpers/docker-api-host";
+import type { FakeHost } from "./helpers/fake-host";
 
 test("the API is added to the unit's own sockets, and only root can read its files", async () => {
   const host = manager();

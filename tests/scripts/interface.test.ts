@@ -15,7 +15,7 @@ import {
 import { COPY, PLACE, scriptArchive } from "../../components/swarm/commands/script-copy";
 import { makeCluster } from "../unit/helpers/cluster";
 import { VOLUME_BACKUPS } from "../unit/helpers/invalid-arguments/backup-cases";
-import { FakeHost, SCRIPTS } from "./fake-host";
+import { FakeHost, SCRIPTS } from "./helpers/fake-host";
 
 const TEXT = `it's $HOME "x" \`y\` \\ \\n \n\u2028ü`;
 /** The steps of a cluster. Those of a stack are tested by tests/unit/stack/swarm-stack.test.ts and its scenarios. */

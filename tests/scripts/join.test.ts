@@ -1,7 +1,7 @@
-import { NO_LEADER, refuse } from "./engine-objects";
-import { FakeHost } from "./fake-host";
-import { JOIN, joinedAs, TOKEN } from "./join-input";
-import { listen, nobody } from "./machine";
+import { NO_LEADER, refuse } from "./helpers/engine-objects";
+import { FakeHost } from "./helpers/fake-host";
+import { JOIN, joinedAs, TOKEN } from "./helpers/join-input";
+import { listen, nobody } from "./helpers/machine";
 
 const joined = (host: FakeHost) => host.calls().filter(call => /^curl .*swarm\/join$/.test(call));
 

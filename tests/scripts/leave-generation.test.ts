@@ -1,4 +1,4 @@
-import { FakeHost } from "./fake-host";
+import { FakeHost } from "./helpers/fake-host";
 
 /** The input for a node of the swarm's first generation, whose host is being deleted. */
 const VARIABLES = { CLUSTER: "the-cluster", GENERATION: 0, NODE_ID: "gone", DRAIN_SECONDS: 1 };

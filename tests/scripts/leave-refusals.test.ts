@@ -1,5 +1,5 @@
-import { type NodeState, refuse } from "./engine-objects";
-import { FakeHost } from "./fake-host";
+import { type NodeState, refuse } from "./helpers/engine-objects";
+import { FakeHost } from "./helpers/fake-host";
 
 const VARIABLES = { CLUSTER: "the-cluster", GENERATION: 0, NODE_ID: "gone", DRAIN_SECONDS: 15 };
 const MANAGER: NodeState = { Role: "manager", Reachability: "reachable" };

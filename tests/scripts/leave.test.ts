@@ -1,8 +1,8 @@
 import { utimesSync } from "node:fs";
 
-import { NO_LEADER, type NodeState, refuse } from "./engine-objects";
-import { FakeHost } from "./fake-host";
-import type { Fate } from "./fake-services";
+import { NO_LEADER, type NodeState, refuse } from "./helpers/engine-objects";
+import { FakeHost } from "./helpers/fake-host";
+import type { Fate } from "./helpers/fake-services";
 
 const VARIABLES = { CLUSTER: "the-cluster", GENERATION: 0, NODE_ID: "gone", DRAIN_SECONDS: 15 };
 const MANAGER: NodeState = { Role: "manager", Reachability: "reachable" };

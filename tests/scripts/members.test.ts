@@ -6,9 +6,9 @@ import {
   surveySwarm,
 } from "../../components/swarm/membership/ask-managers";
 import { managerWithState } from "../../components/swarm/membership/recovery-host";
-import { NO_LEADER, type NodeState } from "./engine-objects";
-import { FakeHost, where } from "./fake-host";
-import { gossip } from "./machine";
+import { NO_LEADER, type NodeState } from "./helpers/engine-objects";
+import { FakeHost, where } from "./helpers/fake-host";
+import { gossip } from "./helpers/machine";
 
 const named = (name: string, labels = {}) => ({ labels: { "digitalocean-swarm.node": name, ...labels } });
 const REACHABLE: NodeState = { Role: "manager", Reachability: "reachable" };

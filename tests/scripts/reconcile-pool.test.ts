@@ -1,10 +1,10 @@
 import { input } from "../../components/swarm/commands/script";
 import { roleWarnings } from "../../components/swarm/membership/roles";
-import { NO_LEADER, refuse } from "./engine-objects";
-import type { FakeEngine } from "./fake-engine";
-import { FakeHost } from "./fake-host";
-import { listen } from "./machine";
-import { ROLE_REPORT, roster, variables } from "./pool-input";
+import { NO_LEADER, refuse } from "./helpers/engine-objects";
+import type { FakeEngine } from "./helpers/fake-engine";
+import { FakeHost } from "./helpers/fake-host";
+import { listen } from "./helpers/machine";
+import { ROLE_REPORT, roster, variables } from "./helpers/pool-input";
 
 const MANAGER = { Role: "manager", Reachability: "reachable" } as const;
 const one = roster({ nodeId: "m1" });

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
-import { FakeHost, SCRIPTS } from "./fake-host";
+import { FakeHost, SCRIPTS } from "./helpers/fake-host";
 
 const hex = (name: string) => `digitalocean-swarm.data.hex.${Buffer.from(name).toString("hex")}`;
 /** The stack has all volumes of the first template. Another stack has one of the second. */

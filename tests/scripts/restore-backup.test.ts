@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 
 import { input, type Inputs } from "../../components/swarm/commands/script";
-import { backupHost, KEY, KEY_FILE, manager, restoring, take } from "./backup-host";
-import { BOOTSTRAP, LABELS } from "./bootstrap-input";
-import type { FakeHost } from "./fake-host";
-import type { FakeStorage } from "./fake-storage";
+import { backupHost, KEY, KEY_FILE, manager, restoring, take } from "./helpers/backup-host";
+import { BOOTSTRAP, LABELS } from "./helpers/bootstrap-input";
+import type { FakeHost } from "./helpers/fake-host";
+import type { FakeStorage } from "./helpers/fake-storage";
 
 const MARK = "root/swarm/digitalocean-swarm-restoring";
 

@@ -1,5 +1,5 @@
-import type { NodeState } from "./engine-objects";
-import { FakeHost, type Outcome } from "./fake-host";
+import type { NodeState } from "./helpers/engine-objects";
+import { FakeHost, type Outcome } from "./helpers/fake-host";
 
 const INPUT = {
   CLUSTER: "the-cluster",

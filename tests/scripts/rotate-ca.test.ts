@@ -1,5 +1,5 @@
-import { FakeHost } from "./fake-host";
-import { bounds, CLUSTER, LABEL, rotateAll, seen } from "./rotations-input";
+import { FakeHost } from "./helpers/fake-host";
+import { bounds, CLUSTER, LABEL, rotateAll, seen } from "./helpers/rotations-input";
 
 describe("a rotation of the root CA", () => {
   /** Runs the script, and returns its outcome without the tokens. */

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 
-import { manager, take } from "./backup-host";
-import { OUT_OF_SEQUENCE } from "./engine-objects";
-import type { FakeHost } from "./fake-host";
+import { manager, take } from "./helpers/backup-host";
+import { OUT_OF_SEQUENCE } from "./helpers/engine-objects";
+import type { FakeHost } from "./helpers/fake-host";
 
 const HEALTHY = { "a-leader": "reachable", "z-node": "reachable" } as const;
 /** Returns the state of the engine's process. */

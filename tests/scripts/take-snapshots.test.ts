@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 
-import { FakeHost } from "./fake-host";
+import { FakeHost } from "./helpers/fake-host";
 
 let server: Server;
 afterEach(() => void server.close());

@@ -4,8 +4,8 @@ import { existsSync } from "node:fs";
 import * as path from "node:path";
 
 import { TUNNEL_PORT } from "../../components/network/ports";
-import { FakeHost } from "./fake-host";
-import { JOIN } from "./join-input";
+import { FakeHost } from "./helpers/fake-host";
+import { JOIN } from "./helpers/join-input";
 
 const TUNNEL = { TUNNEL_ADDRESS: "10.0.0.2", DATA_PATH_PORT: 4789 };
 const UNIT = "units/digitalocean-swarm-tunnel.service";

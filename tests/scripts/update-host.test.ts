@@ -1,8 +1,8 @@
 import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 
 import type { Inputs } from "../../components/swarm/commands/script";
-import { type FakeHost, type Outcome, SCRIPTS } from "./fake-host";
-import { calls as all, confined, MIRROR, stockHost, WANTED, withEngine } from "./prepared-host";
+import { type FakeHost, type Outcome, SCRIPTS } from "./helpers/fake-host";
+import { calls as all, confined, MIRROR, stockHost, WANTED, withEngine } from "./helpers/prepared-host";
 
 const NOTHING = { DOCKER_VERSION: "any", DOCKER_MIRROR: MIRROR, DAEMON: "", MAINTENANCE: "" };
 const NEW = { ...NOTHING, DOCKER_VERSION: "28.5.1" };
