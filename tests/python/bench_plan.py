@@ -8,7 +8,7 @@ import json
 import sys
 import time
 
-from cluster import Cluster, request, service
+from helpers.cluster import Cluster, request, service
 
 from deploy.model.facts import Facts
 from deploy.plan.planner import plan_deployment

@@ -1,0 +1,166 @@
+"""A swarm in memory. It plans with the real planner, and schedules each task on any node that it may."""
+
+from dataclasses import replace
+from itertools import count
+
+from helpers.scheduler import has_room, is_allowed
+
+from deploy.model.facts import Facts
+from deploy.model.request import Request
+from deploy.plan.operations import Action
+from deploy.plan.planner import plan_deployment
+from model.labels import key_of
+from model.service import Service, State, Task
+from model.spec import ServiceSpec
+from model.swarm import Node, Swarm
+from shared.service_labels import EXPLICIT_RESTART_LABEL, LIFECYCLE_LABEL
+
+GIB = 2**30
+
+
+def service(*mounts, replicas=1, on=None, deploy=None, **keys):
+    """Returns a service of a compose file. A mount is `source` or `source:ro`."""
+    volumes = [
+        {
+            "type": "bind" if source.startswith("/") else "volume",
+            "source": source,
+            "target": f"/mnt/{source.strip('/')}",
+            "read_only": mode == "ro",
+        }
+        for source, _, mode in (mount.partition(":") for mount in mounts)
+    ]
+    placement = {"placement": {"constraints": [f"node.hostname=={on}"]}} if on else {}
+    deploy = {"replicas": replicas, **placement, **(deploy or {})}
+    if deploy.get("mode", "").startswith("global"):
+        del deploy["replicas"]
+    return {"image": "app:1", "volumes": volumes, "deploy": deploy, **keys}
+
+
+def request(services, name="shop", volumes=None, **fields):
+    mounts = [mount for entry in services.values() for mount in entry["volumes"] if mount["type"] == "volume"]
+    declared = {**{mount["source"]: {} for mount in mounts}, **(volumes or {})}
+    file = {"services": services, "volumes": declared, "networks": {}, "configs": {}, "secrets": {}}
+    return Request(name, "urn:pulumi:dev::shop::stack", file, {"configs": {}, "secrets": {}}, 60, **fields)
+
+
+class Cluster:
+    def __init__(self, size=3):
+        self.nodes = {
+            f"n{i}": Node(
+                f"n{i}",
+                f"n{i}",
+                f"n{i}",
+                reported={"node.ip": f"10.0.0.{i}", "node.platform.os": "linux"},
+                resources={"MemoryBytes": 4 * GIB},
+            )
+            for i in range(size)
+        }
+        self.services = {}
+        self.networks = {}
+        # The nodes that have a host path, unless all have it.
+        self.paths = {}
+        self.may_be_deleted = frozenset()
+        self.serial = count()
+
+    @property
+    def swarm(self):
+        nodes = list(self.nodes.values())
+        return Swarm(nodes, dict(self.services), dict(self.networks), {}, self.may_be_deleted, now=1e6)
+
+    def plan(self, asked, **facts):
+        plan = plan_deployment(asked, self.swarm, Facts(**facts))
+        paths = {path: frozenset(self.paths.get(path, self.nodes)) for path in plan.paths_to_search}
+        return plan_deployment(asked, self.swarm, Facts(**facts, paths=paths)) if paths else plan
+
+    def deploy(self, asked, **facts):
+        """Applies the plan unless it is refused, and returns it."""
+        plan = self.plan(asked, **facts)
+        if plan.refusals:
+            return plan
+        for removal in plan.alias_removals:
+            self.run(self.services[removal.service].spec.without_aliases(removal.network, [removal.name]))
+        if plan.alias_removals:
+            plan = self.plan(asked, **facts)
+        for record in plan.data_labels:
+            self.set_data_label(record.node.id, record.name, record.copy_id)
+        self.networks.update({net.name: replace(net, id=net.name) for net in plan.networks_to_create})
+        for name in plan.removals:
+            del self.services[name]
+        for planned in plan.services.values():
+            if planned.action is not Action.AWAIT_EARLIER_RUN and not planned.spec.is_hook_or_helper:
+                self.run(planned.spec)
+        return plan
+
+    def run(self, spec, on=()):
+        """Gives a service a spec. A task stays if only its placement differs and its node fits."""
+        fitting = [node.id for node in self.nodes.values() if node.is_ready and is_allowed(node, spec.body)]
+        same = spec.template.changed(Placement=None)
+        old = self.services[spec.name].tasks if spec.name in self.services and not on else []
+        tasks = [
+            task for task in old if task.template.changed(Placement=None) == same and task.node_id in fitting
+        ]
+        tasks = tasks[: spec.replicas]
+        for slot in sorted({str(i) for i in range(spec.replicas)} - {task.replica for task in tasks}):
+            serial = next(self.serial)
+            roomy = [
+                node
+                for node in fitting
+                if has_room(self.nodes[node], spec.body, self.bodies_on(node, spec, tasks))
+            ]
+            if (on or roomy) and len(tasks) < spec.replicas:
+                node = on[int(slot)] if on else roomy[serial % len(roomy)]
+                tasks.append(
+                    Task(
+                        f"t{serial}",
+                        node,
+                        slot,
+                        spec.template,
+                        State.RUNNING,
+                        State.RUNNING,
+                        container_id="container",
+                    )
+                )
+        self.services[spec.name] = Service(spec.name, spec, tasks, ports=spec.ports)
+
+    def bodies_on(self, node_id, spec, tasks):
+        """Yields the service spec of each task on a node, if the service of `spec` has these tasks."""
+        for other in {**self.services, spec.name: Service(spec.name, spec, tasks)}.values():
+            yield from (
+                other.spec.body for task in other.tasks if task.is_running and task.node_id == node_id
+            )
+
+    def set_data_label(self, node_id, name, mark):
+        labels = {**self.nodes[node_id].labels, key_of(name): mark}
+        self.change(node_id, labels={key: value for key, value in labels.items() if value})
+
+    def change(self, node_id, **fields):
+        self.nodes[node_id] = replace(self.nodes[node_id], **fields)
+
+    def exit(self, name, state=State.COMPLETE, seconds=1):
+        tasks = [
+            replace(task, state=state, desired_state=State.SHUTDOWN, state_since=seconds)
+            for task in self.services[name].tasks
+        ]
+        self.services[name] = replace(self.services[name], tasks=tasks)
+
+    def as_released(self, name, on, **template):
+        """Makes a service what earlier versions left: without pins and a lifecycle, on the given nodes."""
+        spec = self.services[name].spec
+        labels = {
+            key: value
+            for key, value in spec.labels.items()
+            if key not in (LIFECYCLE_LABEL, EXPLICIT_RESTART_LABEL)
+        }
+        spec = ServiceSpec({**spec.body, "Labels": labels}).with_constraints(spec.user_constraints)
+        self.run(spec.with_template(spec.template.changed(**template)), on)
+
+    def nodes_of(self, name):
+        return {task.node_id for task in self.services[name].tasks if task.is_running}
+
+
+def actions(plan):
+    return {name.removeprefix("shop_"): planned.action for name, planned in plan.services.items()}
+
+
+def said(plan):
+    return "\n".join([*plan.refusals, *(warning.text for warning in plan.warnings)])
