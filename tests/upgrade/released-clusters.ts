@@ -11,11 +11,11 @@ import { labAuthority, pageOf, provideProxy, PROXY } from "../e2e/clients/https"
 import { hasFile, inContainer, write } from "../e2e/fixtures/data";
 import { withHeartbeat } from "../e2e/fixtures/heartbeat";
 import { Outside } from "../e2e/fixtures/outside";
+import { awaiting } from "../e2e/fixtures/public-images/images";
 import { Storage } from "../e2e/fixtures/storage";
-import { awaiting } from "../e2e/images/images";
+import { operatorAddress } from "../e2e/fixtures/test-hosts";
 import type { World } from "../e2e/runner/world";
 import { BASE, managers, workers } from "../e2e/scenarios/cluster/configs";
-import { operatorAddress } from "../e2e/security/hosts";
 import { BUILD_CONTEXT, isBefore, type Version, withData } from "./released-program";
 
 type Config = Readonly<Record<string, unknown>>;

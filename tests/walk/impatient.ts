@@ -13,7 +13,7 @@ import { RunFailed, type UpOptions } from "../../lab/drivers";
 import { askedNodes } from "../e2e/clients/asked";
 import { startCommand } from "../e2e/clients/commands";
 import { gone } from "../e2e/clients/swarm";
-import { damage } from "../e2e/disasters/disaster";
+import { damage } from "../e2e/faults/disaster";
 import { firstError } from "../e2e/faults/first-error";
 import { inContainer } from "../e2e/fixtures/data";
 import { stacks, WITH_STACKS } from "../e2e/fixtures/with-stacks";

@@ -8,7 +8,7 @@ import { stringify } from "yaml";
 import { ask } from "../../../tests/e2e/clients/account-api";
 import { pageOf, PROXY, type Site } from "../../../tests/e2e/clients/https";
 import type { Outside } from "../../../tests/e2e/fixtures/outside";
-import { awaiting } from "../../../tests/e2e/images/images";
+import { awaiting } from "../../../tests/e2e/fixtures/public-images/images";
 import type { World } from "../../../tests/e2e/runner/world";
 import { DEPLOY, hasDeploy, install } from "./packages";
 

@@ -1,7 +1,7 @@
 /** Helps scenarios with the ingress. */
 import { readFile } from "node:fs/promises";
 
-import { provide } from "../images/images";
+import { provide } from "../fixtures/public-images/images";
 import { needs } from "../runner/scenario";
 import type { World } from "../runner/world";
 import { pageAt, startTraffic } from "./traffic";

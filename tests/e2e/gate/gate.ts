@@ -3,7 +3,7 @@ import * as assert from "node:assert/strict";
 
 import { ask } from "../clients/account-api";
 import { must } from "../faults/fault";
-import { DOMAIN } from "../ingress/app";
+import { DOMAIN } from "../fixtures/ingress-app/app";
 import { needsRelease, type Scenario } from "../runner/scenario";
 import type { World } from "../runner/world";
 import { DAILY_WORK } from "./daily-work";

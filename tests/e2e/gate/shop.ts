@@ -11,10 +11,10 @@ import { pageOf, provideProxy, PROXY, type Site } from "../clients/https";
 import { Reader } from "../clients/reader";
 import { FIRST_PASSWORD, trusting } from "../fixtures/first-example";
 import { type Ping, withHeartbeat } from "../fixtures/heartbeat";
+import { DOMAIN } from "../fixtures/ingress-app/app";
 import { Outside } from "../fixtures/outside";
+import { awaiting, provide } from "../fixtures/public-images/images";
 import { Storage } from "../fixtures/storage";
-import { awaiting, provide } from "../images/images";
-import { DOMAIN } from "../ingress/app";
 import type { World } from "../runner/world";
 
 export const LAST_RELEASE = RELEASED.at(-1) ?? assert.fail();

@@ -3,12 +3,12 @@
  * Add a case only if the short gate then stays within the time limit in CONTRIBUTING.md.
  */
 import { onManager, onWorker, sideBySide } from "../clients/direct-stack";
-import * as causes from "../compared/causes";
-import * as tasks from "../compared/tasks";
-import * as urls from "../compared/urls";
 import type { World } from "../runner/world";
-import * as copies from "../written/copies";
-import { buildNotes } from "../written/notes";
+import * as copies from "../scenarios/data/written-files/copies";
+import { buildNotes } from "../scenarios/data/written-files/notes";
+import * as causes from "../scenarios/releases/cases/failure-causes";
+import * as tasks from "../scenarios/releases/cases/new-tasks";
+import * as urls from "../scenarios/releases/cases/urls";
 
 export async function releaseCases(world: World): Promise<void> {
   await sideBySide(world, {

@@ -2,7 +2,7 @@ import { SHORT_GATE } from "../gate/gate";
 import { inLongGate, type Scenario } from "../runner/scenario";
 import { ACCOUNT } from "./account/account";
 import { LEFTOVERS } from "./account/leftovers";
-import { REAL_API } from "./account/real-api";
+import { REAL_API } from "./account/real-api/scenarios";
 import { SMOKE } from "./account/smoke";
 import { TEAM_ACCOUNT } from "./account/team-account";
 import { ACCESS } from "./cluster/access";
@@ -30,7 +30,7 @@ import { DEPLOY } from "./commands/deploy";
 import { DEVELOPMENT_FILES } from "./commands/development-files";
 import { FORWARD } from "./commands/forward";
 import { LOGS } from "./commands/logs";
-import { STATUS } from "./commands/status";
+import { STATUS } from "./commands/status/scenarios";
 import { TRUTHFUL_ALERTS } from "./commands/truthful-alerts";
 import { UNATTENDED } from "./commands/unattended";
 import { BLOCK_DATA } from "./data/block-data";
@@ -43,8 +43,8 @@ import { DUMPS } from "./data/volume-dumps";
 import { VOLUME_RESTORES } from "./data/volume-restores";
 import { VOLUME_RULES } from "./data/volume-rules";
 import { VOLUME_SNAPSHOTS } from "./data/volume-snapshots";
-import { WRITTEN_FILES } from "./data/written-files";
-import { SURVIVED } from "./failures/disasters";
+import { WRITTEN_FILES } from "./data/written-files/scenarios";
+import { SURVIVED } from "./failures/disasters/scenarios";
 import { STRUCK } from "./failures/during-changes";
 import { KILLS } from "./failures/kills";
 import { LOST_HOSTS } from "./failures/lost-hosts";
@@ -75,9 +75,9 @@ import { GUIDES } from "./manual/guides";
 import { INSTALLED } from "./manual/installed";
 import { TEAM } from "./manual/team";
 import { WORKFLOW } from "./manual/workflow";
+import { COMPOSE_APPLICATIONS } from "./releases/compose-applications";
 import { RANDOM_EDITS } from "./releases/edits";
 import { LIFECYCLE_RULES } from "./releases/lifecycle-rules";
-import { ORDINARY_RELEASES } from "./releases/ordinary-releases";
 import { RELEASE_FAILURES } from "./releases/release-failures";
 import { RELEASE_ORDER } from "./releases/release-order";
 import { RELEASE_VISITORS } from "./releases/release-visitors";
@@ -149,7 +149,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   WORSE_OFF,
   FAULTS,
   STACKS,
-  ...inParts([RELEASE_VISITORS, ORDINARY_RELEASES, ...RELEASES], 1),
+  ...inParts([RELEASE_VISITORS, COMPOSE_APPLICATIONS, ...RELEASES], 1),
   STACK_CHANGES,
   SPECS,
   LOCAL_PATHS,

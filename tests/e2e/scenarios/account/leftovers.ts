@@ -16,7 +16,7 @@ const SSH_FROM = ["198.18.0.0/15"];
 export const LEFTOVERS: Scenario = ofItsOwnCluster(
   "leftovers: new tags can be selected, a repeated destroy succeeds, and orphans tells two clusters apart",
   async world => {
-    await world.use(path.join(__dirname, "../../programs/selected-pool.ts"));
+    await world.use(path.join(__dirname, "selected-pool-program.ts"));
     await world.up({ managers: managers(1, GPU), workers: {} });
     assert.match((await run(world, "status")).stdout, /Nothing is wrong/);
     await selectNewTags(world);

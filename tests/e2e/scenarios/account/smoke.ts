@@ -11,7 +11,7 @@ import { ownAddress, Reader } from "../../clients/reader";
 import { CTRL_C } from "../../clients/terminal";
 import { trusting } from "../../fixtures/first-example";
 import { Outside } from "../../fixtures/outside";
-import { awaiting, awaitingOnStock, provide, provideBusybox } from "../../images/images";
+import { awaiting, awaitingOnStock, provide, provideBusybox } from "../../fixtures/public-images/images";
 import { say } from "../../runner/make-world";
 import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";

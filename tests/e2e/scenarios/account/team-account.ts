@@ -9,13 +9,13 @@ import type { StateResource } from "../../../../commands/pulumi/state";
 import type { UpOptions, UpResult } from "../../../../lab/drivers";
 import { CliDriver } from "../../../../lab/drivers/cli";
 import { releasedProgram, type Version } from "../../../upgrade/released-program";
-import { serveTwoAccounts, type TwoAccounts } from "../../real-api/two-accounts";
-import { assertNothingLeft, inAccount, ONE_NODE } from "../../real-api/user";
 import { say } from "../../runner/make-world";
 import { needsRelease, type Scenario } from "../../runner/scenario";
 import { failing, type World } from "../../runner/world";
+import { serveTwoAccounts, type TwoAccounts } from "./real-api/two-accounts";
+import { assertNothingLeft, inAccount, ONE_NODE } from "./real-api/user";
 
-const PROGRAM = "tests/e2e/programs/team-account.ts";
+const PROGRAM = "tests/e2e/scenarios/account/team-account-program.ts";
 const CURRENT = path.resolve(__dirname, "../../../..", PROGRAM);
 const WITH_WORKER = { ...ONE_NODE, workers: { web: { count: 1, reservedIps: true } } };
 

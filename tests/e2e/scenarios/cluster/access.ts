@@ -18,7 +18,7 @@ const SMALL = { managers: managers(1), workers: workers(1) };
 const BREAK_NEXT_LOGIN = `systemctl stop ssh.socket ssh.service
   systemd-run --property 'ExecStopPost=systemctl --no-block start ssh' python3 -c 'import socket; socket.create_server(("", 22)).accept()'`;
 const COMPOSE = { services: { one: sleeper() } };
-const LATE_KEYS = path.resolve(__dirname, "../../programs/late-keys.ts");
+const LATE_KEYS = path.resolve(__dirname, "late-keys-program.ts");
 
 /** Scenarios about SSH: keys, agents, users, ports and bastions. Each needs an account without a cluster. */
 export const ACCESS: readonly Scenario[] = [

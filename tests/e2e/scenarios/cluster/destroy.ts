@@ -2,13 +2,13 @@ import * as assert from "node:assert/strict";
 import * as path from "node:path";
 
 import { lose, wellFormed } from "../../clients/swarm";
+import { secured } from "../../fixtures/secured-cluster";
 import type { Scenario } from "../../runner/scenario";
 import { failing, type World } from "../../runner/world";
-import { secured } from "../../security/cluster";
 import { BASE, managers, workers } from "./configs";
 
 const SMALL = { managers: managers(1), workers: workers(1) };
-const PROTECTED = path.resolve(__dirname, "../../programs/protected.ts");
+const PROTECTED = path.resolve(__dirname, "protected-program.ts");
 
 /** Makes a scenario that destroys a cluster, and asserts that nothing is left and that no SSH connection was opened. */
 function destroy(name: string, prepare: (world: World) => Promise<void>, refresh = false): Scenario {

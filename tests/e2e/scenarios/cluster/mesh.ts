@@ -11,16 +11,16 @@ import { hasMesh } from "../../../../lab/engine/mesh";
 import { fencesOf } from "../../../../tools/markdown";
 import { ask, type Balancer, makeBalancer } from "../../clients/account-api";
 import { command } from "../../clients/commands";
+import { tryFromHere } from "../../clients/tcp";
 import { pageAt, startTraffic } from "../../clients/traffic";
 import { AppStack, newPassword } from "../../fixtures/app-stack";
 import { containersOf, inContainer } from "../../fixtures/data";
+import { loadImage, provideBusybox } from "../../fixtures/public-images/images";
 import { shop } from "../../fixtures/shop";
 import { stacks, WITH_STACKS } from "../../fixtures/with-stacks";
-import { loadImage, provideBusybox } from "../../images/images";
 import { say } from "../../runner/make-world";
 import { lastOfItsCluster, type Scenario, Skipped } from "../../runner/scenario";
 import type { World } from "../../runner/world";
-import { tryFromHere } from "../../security/tcp";
 import { managers, workers } from "./configs";
 
 /** The limit for each wait, in seconds. The kernel with IPVS may be that of an emulated machine. */

@@ -96,7 +96,7 @@ async function inline(world: World): Promise<void> {
   const program = [
     "--require",
     require.resolve("../../../../lab/drivers/register.cjs"),
-    path.resolve(__dirname, "../../programs/inline.ts"),
+    path.resolve(__dirname, "inline-program.ts"),
   ];
   const { stdout } = await execa(process.execPath, [...program, JSON.stringify(world.driver.place)], {
     cwd: otherBackend,

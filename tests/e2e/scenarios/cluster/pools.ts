@@ -48,7 +48,7 @@ export const POOLS: readonly Scenario[] = [
       const fetchKey = () =>
         on(world, "worker-0", `curl -fsS --connect-timeout 3 ${config.dockerMirror}/linux/debian/gpg`);
       await assert.rejects(fetchKey());
-      const gateway = await world.beside("gateway", path.join(__dirname, "../../programs/nat-gateway.ts"));
+      const gateway = await world.beside("gateway", path.join(__dirname, "nat-gateway-program.ts"));
       await gateway.up();
       await world.eventually(30, "the node to get out", async () => assert.match(await fetchKey(), /PGP/));
       const { log } = await world.up({ ...config, workers: workers(1, { image: "debian-13-x64" }) });

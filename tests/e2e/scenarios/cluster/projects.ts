@@ -2,7 +2,7 @@ import * as assert from "node:assert/strict";
 
 import { UserProject } from "../../clients/project";
 import { makeBastion } from "../../fixtures/bastion";
-import { provideBusybox } from "../../images/images";
+import { provideBusybox } from "../../fixtures/public-images/images";
 import { needs, type Scenario } from "../../runner/scenario";
 import type { OutputNode, World } from "../../runner/world";
 

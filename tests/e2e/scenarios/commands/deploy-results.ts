@@ -3,7 +3,7 @@ import * as assert from "node:assert/strict";
 
 import { provideProxy } from "../../clients/https";
 import type { Example } from "../../fixtures/first-example";
-import { provide } from "../../images/images";
+import { provide } from "../../fixtures/public-images/images";
 
 /** Returns the last line of a screen, without the line breaks that the terminal's width has added. */
 const lastLineOf = (screen: string): string => screen.trim().replaceAll("\n  ", " ").split("\n").at(-1) ?? "";

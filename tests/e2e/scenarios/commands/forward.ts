@@ -10,7 +10,7 @@ import execa from "execa";
 import { ensurePrerequisites } from "../../../../lab/engine/prerequisites";
 import { run, swarm } from "../../clients/commands";
 import { DirectStack, onThreeNodes } from "../../clients/direct-stack";
-import { loadImage } from "../../images/images";
+import { loadImage } from "../../fixtures/public-images/images";
 import { say } from "../../runner/make-world";
 import type { World } from "../../runner/world";
 

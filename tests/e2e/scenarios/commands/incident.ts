@@ -4,7 +4,7 @@ import * as assert from "node:assert/strict";
 import type { StatusReport } from "../../../../commands/verbs/status/report";
 import { run, swarm } from "../../clients/commands";
 import type { DirectStack } from "../../clients/direct-stack";
-import { limit, servingFrom } from "../../compared/app";
+import { limit, servingFrom } from "../../fixtures/small-apps";
 import { FOREVER, onNode, shell } from "../../fixtures/workloads";
 
 export const COUNTER = "i=0; while :; do i=$((i+1)); echo $i; echo $i >&2; sleep 0.05; done";

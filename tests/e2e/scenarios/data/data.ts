@@ -15,9 +15,9 @@ import {
   on,
   write,
 } from "../../fixtures/data";
+import { provideBusybox } from "../../fixtures/public-images/images";
 import { stacks, withStacks } from "../../fixtures/with-stacks";
 import { keeper } from "../../fixtures/workloads";
-import { provideBusybox } from "../../images/images";
 import type { Scenario } from "../../runner/scenario";
 import { failing } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";

@@ -7,14 +7,14 @@ import { run } from "../../clients/commands";
 import { advised, DirectStack } from "../../clients/direct-stack";
 import { findSecrets } from "../../clients/secrets";
 import { must } from "../../faults/fault";
-import { BANK_NAMES, banksOn, transactionsIn } from "../../fixtures/banks";
+import { loadImage } from "../../fixtures/public-images/images";
 import { Storage } from "../../fixtures/storage";
 import { mounting, onNode } from "../../fixtures/workloads";
-import { loadImage } from "../../images/images";
 import { say } from "../../runner/make-world";
 import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
+import { BANK_NAMES, banksOn, transactionsIn } from "./banks";
 
 const UNIT = "digitalocean-swarm-volume-backups";
 const PAUSED = "docker ps --quiet --filter status=paused";

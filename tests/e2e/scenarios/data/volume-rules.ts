@@ -4,6 +4,7 @@ import { command } from "../../clients/commands";
 import { advised, deployDirectly, DirectStack, onThreeNodes, sideBySide } from "../../clients/direct-stack";
 import { must, seenDown } from "../../faults/fault";
 import { exported } from "../../fixtures/data";
+import { loadImage, provideBusybox } from "../../fixtures/public-images/images";
 import {
   addOrder,
   deriveImage,
@@ -16,7 +17,6 @@ import {
   sleeper,
   sql,
 } from "../../fixtures/workloads";
-import { loadImage, provideBusybox } from "../../images/images";
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 

@@ -3,6 +3,7 @@ import * as assert from "node:assert/strict";
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { DockerApiOutput as Outputs } from "../../../../components/swarm/docker-api/docker-api";
+import { askEngine } from "../../clients/docker-api";
 import { settled, wellFormed } from "../../clients/swarm";
 import { AppStack } from "../../fixtures/app-stack";
 import { imageKey, versions } from "../../fixtures/prepared-droplet";
@@ -10,7 +11,6 @@ import { underLoad } from "../../fixtures/service";
 import { sleeper } from "../../fixtures/workloads";
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
-import { askEngine } from "../../security/docker-api";
 import { managers, workers } from "../cluster/configs";
 
 type DockerApiOutput = pulumi.Unwrap<Outputs>;

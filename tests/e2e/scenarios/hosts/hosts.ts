@@ -1,11 +1,11 @@
 import * as assert from "node:assert/strict";
 
 import { ask } from "../../clients/account-api";
+import { attemptsOf, checkAttempts } from "../../clients/attempts";
 import { wellFormed } from "../../clients/swarm";
+import { tryFrom } from "../../clients/tcp";
 import type { Scenario } from "../../runner/scenario";
 import type { OutputNode, World } from "../../runner/world";
-import { attemptsOf, checkAttempts } from "../../security/attempts";
-import { tryFrom } from "../../security/tcp";
 import { PROJECT_OF_DROPLETS } from "../account/host-projects";
 import { managers, workers } from "../cluster/configs";
 

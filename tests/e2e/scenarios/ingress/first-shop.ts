@@ -8,7 +8,7 @@ import { UserProject } from "../../clients/project";
 import { containersOf } from "../../fixtures/data";
 import { Outside } from "../../fixtures/outside";
 import { inside } from "../../fixtures/prepared-droplet";
-import { awaitingOnStock, provide } from "../../images/images";
+import { awaitingOnStock, provide } from "../../fixtures/public-images/images";
 import type { Scenario } from "../../runner/scenario";
 import type { OutputNode, World } from "../../runner/world";
 

@@ -7,9 +7,9 @@ import * as path from "node:path";
 import { ask } from "../../clients/account-api";
 import { labAuthority, pageOf, provideProxy, PROXY, type Site } from "../../clients/https";
 import { pageAt } from "../../clients/traffic";
+import { DOMAIN } from "../../fixtures/ingress-app/app";
 import { Outside } from "../../fixtures/outside";
-import { awaiting, provide } from "../../images/images";
-import { DOMAIN } from "../../ingress/app";
+import { awaiting, provide } from "../../fixtures/public-images/images";
 import { say } from "../../runner/make-world";
 import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
@@ -45,7 +45,7 @@ function shop(replicas: number): object {
     },
   };
   const configs = {
-    "app.py": { content: readFileSync(path.join(__dirname, "../../ordinary/web/app.py"), "utf8") },
+    "app.py": { content: readFileSync(path.join(__dirname, "../../fixtures/gallery/web/app.py"), "utf8") },
   };
   return { shop: { compose: JSON.stringify({ services, configs, volumes: { rows: null, uploads: null } }) } };
 }

@@ -4,7 +4,7 @@ import { withWorkingTreeCopy } from "../../../package/working-tree";
 import { blockOf, Reader } from "../../clients/reader";
 import { pageAt } from "../../clients/traffic";
 import { containersOf } from "../../fixtures/data";
-import { provideBusybox } from "../../images/images";
+import { provideBusybox } from "../../fixtures/public-images/images";
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { EXISTING_SWARM } from "./existing-swarm";

@@ -18,7 +18,7 @@ import { say } from "../../runner/make-world";
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { dailyCommands } from "../commands/daily-commands";
-import { ordinaryReleases } from "../releases/ordinary-releases";
+import { ordinaryReleases } from "../releases/compose-applications";
 
 export const FIRST_EXAMPLE: readonly Scenario[] = [
   {

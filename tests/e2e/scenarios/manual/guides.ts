@@ -11,8 +11,8 @@ import { commitOf, type Version } from "../../../upgrade/released-program";
 import { pageOf, provideProxy } from "../../clients/https";
 import { blockOf, runnableIn, VALUE } from "../../clients/reader";
 import { FIRST_PASSWORD, isOlder } from "../../fixtures/first-example";
+import { provide } from "../../fixtures/public-images/images";
 import { addToCompose, REPOSITORY, type Tutorial, withTutorial } from "../../fixtures/tutorial";
-import { provide } from "../../images/images";
 import { inLongGate, type Scenario } from "../../runner/scenario";
 import { SWARM_PAGE } from "./plain-swarm";
 import {

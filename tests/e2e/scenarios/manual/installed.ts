@@ -8,7 +8,7 @@ import { UserProject } from "../../clients/project";
 import { Reader } from "../../clients/reader";
 import { type Answers, CTRL_C } from "../../clients/terminal";
 import { pageAt } from "../../clients/traffic";
-import { provideBusybox } from "../../images/images";
+import { provideBusybox } from "../../fixtures/public-images/images";
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 

@@ -10,9 +10,9 @@ import { ask } from "../../clients/account-api";
 import { failuresDuring, pageOf, type Site } from "../../clients/https";
 import { blockOf, PASSPHRASE, type Reader, runnableIn } from "../../clients/reader";
 import { FIRST_PASSWORD } from "../../fixtures/first-example";
+import { visit } from "../../fixtures/ingress-app/app";
+import { loadImage } from "../../fixtures/public-images/images";
 import { addToCompose, type Tutorial } from "../../fixtures/tutorial";
-import { loadImage } from "../../images/images";
-import { visit } from "../../ingress/app";
 import type { World } from "../../runner/world";
 
 const PAGE = "docs/recipes.md";

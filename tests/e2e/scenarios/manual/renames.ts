@@ -3,7 +3,7 @@ import * as assert from "node:assert/strict";
 
 import { ask } from "../../clients/account-api";
 import { blockOf, type Reader } from "../../clients/reader";
-import { loadImage } from "../../images/images";
+import { loadImage } from "../../fixtures/public-images/images";
 import { needs } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 

@@ -13,11 +13,11 @@ import { save } from "../../../unit/helpers/compose/folder";
 import { cli } from "../../clients/commands";
 import { ownAddress } from "../../clients/reader";
 import { pageAt } from "../../clients/traffic";
-import { fromAddress, isSshOpen } from "../../fixtures/other-address";
 import { Outside } from "../../fixtures/outside";
 import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { workers } from "../cluster/configs";
+import { fromAddress, isSshOpen } from "./other-address";
 
 const ROOT = path.resolve(__dirname, "../../../..");
 const SCREEN_LINES = 40;

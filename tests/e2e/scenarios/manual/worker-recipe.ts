@@ -8,7 +8,7 @@ import { parse } from "yaml";
 import { quote } from "../../../../components/common/quote";
 import type { DirectStack } from "../../clients/direct-stack";
 import { blockOf } from "../../clients/reader";
-import { loadImage } from "../../images/images";
+import { loadImage } from "../../fixtures/public-images/images";
 
 const IMAGE = "celery-app:1";
 const PASSWORD = "firstMadeUp1234";
@@ -18,7 +18,7 @@ const JOB_SECONDS = 60;
 async function buildApplication(stack: DirectStack): Promise<void> {
   await loadImage(stack.world, "celery", "5", [stack.node]);
   await loadImage(stack.world, "redis", "7", [stack.node]);
-  const program = readFileSync(path.join(__dirname, "../../fixtures/celery-app.py"), "utf8");
+  const program = readFileSync(path.join(__dirname, "celery-app.py"), "utf8");
   const script = `mkdir /app && touch /app/manage.py && printf %s ${quote(program)} >/app/shop.py`;
   const changes = ["WORKDIR /app", 'CMD ["python", "-m", "http.server"]', "STOPSIGNAL SIGTERM"];
   await stack.onHost(

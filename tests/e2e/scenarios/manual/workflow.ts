@@ -11,10 +11,10 @@ import { pack } from "../../../package/consumer";
 import { ask, limitDroplets } from "../../clients/account-api";
 import { ownAddress } from "../../clients/reader";
 import { pageAt } from "../../clients/traffic";
-import { fromAddress, isSshOpen } from "../../fixtures/other-address";
 import { Outside } from "../../fixtures/outside";
 import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
+import { fromAddress, isSshOpen } from "./other-address";
 
 const ROOT = path.resolve(__dirname, "../../../..");
 /** What the lab has in place of the repository's secrets. */

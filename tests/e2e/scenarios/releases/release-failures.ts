@@ -1,13 +1,13 @@
 import * as assert from "node:assert/strict";
 
 import { deployDirectly, DirectStack, onThreeNodes, sideBySide } from "../../clients/direct-stack";
-import { UPGRADED_FILES } from "../../compared/upgraded-files";
-import { errorAtPort } from "../../compared/urls";
 import { must } from "../../faults/fault";
 import { newPassword } from "../../fixtures/app-stack";
 import { sleeper } from "../../fixtures/workloads";
 import type { Scenario } from "../../runner/scenario";
-import { WORKERS } from "../../workers/cases";
+import { UPGRADED_FILES } from "./cases/upgraded-files";
+import { errorAtPort } from "./cases/urls";
+import { WORKERS } from "./cases/workers";
 
 const FOREVER = "exec sleep 100000";
 const QUICKLY = { restart_policy: { delay: "1s" } };

@@ -4,19 +4,19 @@ import * as assert from "node:assert/strict";
 import { ask } from "../../clients/account-api";
 import { type DirectStack, sideBySide } from "../../clients/direct-stack";
 import { failuresDuring, labAuthority, pageOf, provideProxy, PROXY } from "../../clients/https";
-import { SHARED_IMAGES } from "../../compared/shared-images";
 import { AppStack } from "../../fixtures/app-stack";
+import { DOMAIN } from "../../fixtures/ingress-app/app";
 import { removeDroplets } from "../../fixtures/prepared-droplet";
+import { awaiting } from "../../fixtures/public-images/images";
 import { onRegistry, privateRegistry } from "../../fixtures/registry";
 import { FOREVER, onNode, shell, sleeper } from "../../fixtures/workloads";
-import { awaiting } from "../../images/images";
-import { DOMAIN } from "../../ingress/app";
-import { FAILING_PULLS, rollbackWithoutRegistry } from "../../pulls/cases";
 import { say } from "../../runner/make-world";
 import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
-import { RELEASES_ON_WORKER } from "./ordinary-releases";
+import { SHARED_IMAGES } from "./cases/shared-images";
+import { RELEASES_ON_WORKER } from "./compose-applications";
+import { FAILING_PULLS, rollbackWithoutRegistry } from "./pulls/cases";
 
 /** The registry's images of an application. /version has the number of the build. */
 class Images {

@@ -2,10 +2,10 @@ import * as assert from "node:assert/strict";
 
 import { AppStack, newPassword } from "../../fixtures/app-stack";
 import { containerOf, inContainer } from "../../fixtures/data";
+import { awaiting, provide } from "../../fixtures/public-images/images";
 import { onRegistry, privateRegistry } from "../../fixtures/registry";
 import { GET, shop } from "../../fixtures/shop";
 import { sleeper } from "../../fixtures/workloads";
-import { awaiting, provide } from "../../images/images";
 import { say } from "../../runner/make-world";
 import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
 import { managers, workers } from "../cluster/configs";

@@ -11,11 +11,11 @@ import { pageAt } from "../../clients/traffic";
 import { inContainer } from "../../fixtures/data";
 import type { Example } from "../../fixtures/first-example";
 import { withTutorial } from "../../fixtures/tutorial";
-import { provideVirtualIps } from "../../fixtures/virtual-ips";
 import { say } from "../../runner/make-world";
 import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers } from "../cluster/configs";
+import { provideVirtualIps } from "./virtual-ips";
 
 const READ_RECORDS = `docker config inspect $(docker config ls --quiet --filter label=digitalocean-swarm.release) | python3 -c '
 import base64, json, sys, zlib

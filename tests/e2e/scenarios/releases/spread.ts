@@ -5,10 +5,10 @@ import { run, swarm } from "../../clients/commands";
 import { advised, DirectStack, sideBySide, THREE_NODES } from "../../clients/direct-stack";
 import { must } from "../../faults/fault";
 import { STORE_FOLDER } from "../../fixtures/built-app";
-import { storeImage } from "../../fixtures/stored-image";
 import { FOREVER, healthcheck, onNode, shell, sleeper } from "../../fixtures/workloads";
 import { say } from "../../runner/make-world";
 import type { Scenario } from "../../runner/scenario";
+import { storeImage } from "./stored-image";
 
 export const SPREAD: Scenario = {
   name: "spread: replicas stay on different nodes through releases, failures and interruptions",

@@ -1,12 +1,12 @@
 import * as assert from "node:assert/strict";
 
+import { type Attempt, attemptsOf, checkAttempts } from "../../clients/attempts";
+import { tryFrom } from "../../clients/tcp";
+import { deployTasks, secured } from "../../fixtures/secured-cluster";
 import type { Scenario } from "../../runner/scenario";
 import type { OutputNode, World } from "../../runner/world";
-import { type Attempt, attemptsOf, checkAttempts } from "../../security/attempts";
-import { deployTasks, secured } from "../../security/cluster";
-import { sendFrom } from "../../security/datagrams";
-import { askMetadata } from "../../security/metadata";
-import { tryFrom } from "../../security/tcp";
+import { sendFrom } from "./probes/datagrams";
+import { askMetadata } from "./probes/metadata";
 
 const WHO = {
   host: "a process of the host",

@@ -1,11 +1,11 @@
 import * as assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 
+import { type Attempt, checkAttempts } from "../../clients/attempts";
 import { settled, wellFormed } from "../../clients/swarm";
 import { underLoad } from "../../fixtures/service";
 import { lastOfItsCluster, type Scenario } from "../../runner/scenario";
 import type { OutputNode, World } from "../../runner/world";
-import { type Attempt, checkAttempts } from "../../security/attempts";
 import { BASE, workers } from "../cluster/configs";
 
 const CERTIFICATES = "/var/lib/docker/swarm/certificates";

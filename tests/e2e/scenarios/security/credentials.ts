@@ -2,13 +2,13 @@ import * as assert from "node:assert/strict";
 
 import { type AnyAuthMethod, utils } from "ssh2";
 
+import { type Attempt, checkAttempts } from "../../clients/attempts";
 import { settled, wellFormed } from "../../clients/swarm";
+import { secured } from "../../fixtures/secured-cluster";
+import { clusterVpc, withHosts } from "../../fixtures/test-hosts";
 import type { Scenario } from "../../runner/scenario";
 import type { OutputNode, World } from "../../runner/world";
-import { type Attempt, checkAttempts } from "../../security/attempts";
-import { secured } from "../../security/cluster";
-import { clusterVpc, withHosts } from "../../security/hosts";
-import { tryLogin } from "../../security/login";
+import { tryLogin } from "./probes/login";
 
 /** Scenarios about SSH keys, host keys and join tokens. */
 export const CREDENTIALS: readonly Scenario[] = [

@@ -6,14 +6,14 @@ import type * as pulumi from "@pulumi/pulumi";
 import execa from "execa";
 
 import type { DockerApiOutput as Outputs } from "../../../../components/swarm/docker-api/docker-api";
+import { type Attempt, checkAttempts } from "../../clients/attempts";
+import { askEngine, foreignAuthority, type Identity } from "../../clients/docker-api";
 import { settled, wellFormed } from "../../clients/swarm";
 import { must } from "../../faults/fault";
+import { secured } from "../../fixtures/secured-cluster";
 import { underLoad } from "../../fixtures/service";
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
-import { type Attempt, checkAttempts } from "../../security/attempts";
-import { secured } from "../../security/cluster";
-import { askEngine, foreignAuthority, type Identity } from "../../security/docker-api";
 
 type DockerApiOutput = pulumi.Unwrap<Outputs>;
 

@@ -11,8 +11,8 @@ import { stacks, withStacks } from "../../fixtures/with-stacks";
 import { say } from "../../runner/make-world";
 import { ofItsOwnCluster, type Scenario, Skipped } from "../../runner/scenario";
 import type { World } from "../../runner/world";
-import { sendFrom } from "../../security/datagrams";
-import { FILE_SERVER, OverlayPath } from "../../security/overlay-traffic";
+import { sendFrom } from "./probes/datagrams";
+import { FILE_SERVER, OverlayPath } from "./probes/overlay-traffic";
 
 /** The mark of the packets that Docker encrypts, by which they are routed into the tunnel. */
 const DOCKER_MARK = 0xd0c4e3;

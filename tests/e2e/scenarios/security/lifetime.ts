@@ -1,12 +1,12 @@
 import * as assert from "node:assert/strict";
 
+import { type Attempt, checkAttempts } from "../../clients/attempts";
+import { secured } from "../../fixtures/secured-cluster";
+import { withHosts } from "../../fixtures/test-hosts";
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
-import { type Attempt, checkAttempts } from "../../security/attempts";
-import { secured } from "../../security/cluster";
-import { withHosts } from "../../security/hosts";
-import { type Phase, type Sample, Timeline, watchFrom } from "../../security/watch";
 import { managers } from "../cluster/configs";
+import { type Phase, type Sample, Timeline, watchFrom } from "./probes/watch";
 
 /** The watched ports: those of sshd, of a manager, and of every member. */
 const PORTS = [22, 2377, 7946];

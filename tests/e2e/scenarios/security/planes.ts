@@ -1,14 +1,14 @@
 import * as assert from "node:assert/strict";
 
+import { attemptsOf, checkAttempts } from "../../clients/attempts";
 import { wellFormed } from "../../clients/swarm";
+import { everyPort, tryFrom } from "../../clients/tcp";
+import { places, secured } from "../../fixtures/secured-cluster";
+import { clusterVpc, withHosts } from "../../fixtures/test-hosts";
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
-import { attemptsOf, checkAttempts } from "../../security/attempts";
-import { places, secured } from "../../security/cluster";
-import { sendFrom } from "../../security/datagrams";
-import { clusterVpc, withHosts } from "../../security/hosts";
-import { everyPort, tryFrom } from "../../security/tcp";
 import { managers, workers } from "../cluster/configs";
+import { sendFrom } from "./probes/datagrams";
 
 const TCP = [2377, 2378, 7946];
 const UDP = [4789, 7789, 7946];

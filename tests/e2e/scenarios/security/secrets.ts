@@ -2,9 +2,9 @@ import * as assert from "node:assert/strict";
 
 import { findSecrets, outputSecrets } from "../../clients/secrets";
 import { settled } from "../../clients/swarm";
+import { secured } from "../../fixtures/secured-cluster";
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
-import { secured } from "../../security/cluster";
 
 /** The secrets audit, with every secret that there can be and with Commands that fail. */
 export const SECRETS: readonly Scenario[] = [

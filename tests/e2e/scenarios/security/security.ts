@@ -1,11 +1,6 @@
 import * as assert from "node:assert/strict";
 
-import type { Scenario } from "../../runner/scenario";
-import type { World } from "../../runner/world";
-import { type Attempt, attemptsOf, checkAttempts } from "../../security/attempts";
-import { deployTasks, places, secured } from "../../security/cluster";
-import { type Datagram, type DatagramOutcome, sendFrom } from "../../security/datagrams";
-import { clusterVpc, operatorAddress, withHosts } from "../../security/hosts";
+import { type Attempt, attemptsOf, checkAttempts } from "../../clients/attempts";
 import {
   everyPort,
   type Place,
@@ -13,7 +8,12 @@ import {
   type TcpTarget,
   tryFrom,
   tryFromHere,
-} from "../../security/tcp";
+} from "../../clients/tcp";
+import { deployTasks, places, secured } from "../../fixtures/secured-cluster";
+import { clusterVpc, operatorAddress, withHosts } from "../../fixtures/test-hosts";
+import type { Scenario } from "../../runner/scenario";
+import type { World } from "../../runner/world";
+import { type Datagram, type DatagramOutcome, sendFrom } from "./probes/datagrams";
 
 /** The ports that a swarm with Docker's defaults may listen on, and those that the tasks publish. */
 const PORTS = [22, 80, 2375, 2376, 2377, 4789, 7946, 8080];

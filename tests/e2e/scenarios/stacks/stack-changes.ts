@@ -3,7 +3,7 @@ import * as assert from "node:assert/strict";
 import { eachOf } from "../../../../commands/common/process";
 import { type Change, CHANGES, DECLARED, SERVICE_VALUES } from "../../../stack-changes";
 import { deployDirectly } from "../../clients/direct-stack";
-import { provideBusybox } from "../../images/images";
+import { provideBusybox } from "../../fixtures/public-images/images";
 import { say } from "../../runner/make-world";
 import { lastOfItsCluster, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";

@@ -15,12 +15,12 @@ import {
 import { must } from "../../faults/fault";
 import { powerOff } from "../../faults/host";
 import { hasFile, moveAsAdvised, write } from "../../fixtures/data";
+import { secured } from "../../fixtures/secured-cluster";
 import { underLoad } from "../../fixtures/service";
 import { withStacks } from "../../fixtures/with-stacks";
 import { say } from "../../runner/make-world";
 import { needsRelease, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
-import { secured } from "../../security/cluster";
 import { BASE } from "../cluster/configs";
 
 const CLEANS_IMAGES = "systemctl is-active digitalocean-swarm-images.timer";

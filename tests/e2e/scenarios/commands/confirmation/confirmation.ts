@@ -6,7 +6,7 @@ import { PASSPHRASE, Reader } from "../../../clients/reader";
 import { CTRL_C } from "../../../clients/terminal";
 import { Outside } from "../../../fixtures/outside";
 import type { Scenario } from "../../../runner/scenario";
-import { workerScreens } from "../../../workers/screens";
+import { workerScreens } from "../worker-screens";
 import { replacedManager, uploads } from "./manager";
 import { deploy, edit, liveVersion, managerOf, onManager, type Project, setUp, withEdit } from "./project";
 import { closedTerminal, colleagueDuringQuestion, editDuringQuestion, maskedWords } from "./question";

@@ -4,8 +4,8 @@ import * as assert from "node:assert/strict";
 import { startCommand } from "../../../clients/commands";
 import { powerOff } from "../../../faults/host";
 import { containersOf, exported } from "../../../fixtures/data";
-import type { Case, Cases } from "../../../status/cases";
-import type { Cluster } from "../../../status/cluster";
+import type { Case, Cases } from "../../../fixtures/status-cases";
+import type { Cluster } from "../../../fixtures/status-cluster";
 import { problemsText } from "./advice";
 import {
   hasCurrentTokens,

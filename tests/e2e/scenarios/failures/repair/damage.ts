@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { quote } from "../../../../../components/common/quote";
 import { WaitTimeout } from "../../../../../lab/engine/wait";
-import type { Cluster } from "../../../status/cluster";
+import type { Cluster } from "../../../fixtures/status-cluster";
 import { onNode, START_DOCKER, STOP_DOCKER, SWARM_FOLDER } from "./cluster";
 
 const CORRUPT = readFileSync(path.join(__dirname, "corrupt.py"), "utf8");

@@ -2,7 +2,7 @@
 import * as assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 
-import type { Case, Cases } from "../../../status/cases";
+import type { Case, Cases } from "../../../fixtures/status-cases";
 import { onNode, repair, SWARM_FOLDER } from "./cluster";
 import { outputOf } from "./follow";
 import { statusSays } from "./user";

@@ -2,7 +2,7 @@
 import * as assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import type { Cluster } from "../../../status/cluster";
+import type { Cluster } from "../../../fixtures/status-cluster";
 import { problemsText, type Step, stepsOf } from "./advice";
 import { deploy, raise, type Ran, type Report, run, setReconcile, show, status } from "./user";
 

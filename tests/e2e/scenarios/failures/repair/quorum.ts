@@ -1,8 +1,8 @@
 /** Two of the three managers are broken, so the swarm has no quorum. */
 import * as assert from "node:assert/strict";
 
-import type { Case, Cases } from "../../../status/cases";
-import type { Cluster } from "../../../status/cluster";
+import type { Case, Cases } from "../../../fixtures/status-cases";
+import type { Cluster } from "../../../fixtures/status-cluster";
 import { subjectOf } from "./advice";
 import { hasCurrentTokens, isHealthy, onNode, SWARM_FOLDER } from "./cluster";
 import { inflict } from "./damage";

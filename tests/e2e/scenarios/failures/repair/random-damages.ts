@@ -4,9 +4,9 @@ import { createHash } from "node:crypto";
 import * as path from "node:path";
 
 import { table } from "../../../../../commands/common/table";
+import { type Case, type Cases, runCases, runTables } from "../../../fixtures/status-cases";
+import type { Cluster } from "../../../fixtures/status-cluster";
 import { say } from "../../../runner/make-world";
-import { type Case, type Cases, runCases, runTables } from "../../../status/cases";
-import type { Cluster } from "../../../status/cluster";
 import { DATA, isolated, repair, SWARM_FOLDER } from "./cluster";
 import { type Damage, inflict, KINDS, recovers, swarmPaths } from "./damage";
 import type { Round } from "./follow";

@@ -1,5 +1,5 @@
+import { runTables } from "../../../fixtures/status-cases";
 import { lastOfItsCluster, type Scenario } from "../../../runner/scenario";
-import { runTables } from "../../../status/cases";
 import { BROKEN_NODES } from "./broken-nodes";
 import { clusterWithData, isolated } from "./cluster";
 import { FILES_OUTSIDE_VOLUMES } from "./files";

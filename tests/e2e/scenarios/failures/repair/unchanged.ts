@@ -1,7 +1,7 @@
 /** Checks that an action leaves the tasks, the engines or the swarm's state on some nodes alone. */
 import * as assert from "node:assert/strict";
 
-import type { Cluster } from "../../../status/cluster";
+import type { Cluster } from "../../../fixtures/status-cluster";
 import { onNode, SWARM_FOLDER } from "./cluster";
 
 /** Scripts that print lines which disappear at a restart or a reset. */

@@ -6,8 +6,8 @@ import execa from "execa";
 import { CliDriver } from "../../../../../lab/drivers/cli";
 import { storedOutputs } from "../../../../../lab/drivers/stored-outputs";
 import { startCommand } from "../../../clients/commands";
+import type { Cluster } from "../../../fixtures/status-cluster";
 import { say } from "../../../runner/make-world";
-import type { Cluster } from "../../../status/cluster";
 import { type PrintedProblem, problemsIn } from "./advice";
 
 /** A command that has ended. */
