@@ -19,8 +19,7 @@ export interface Mounts {
 
 /**
  * Returns the volumes and host paths that earlier deployments of a stack mounted, and those that the compose file
- * `file` mounts for the first time. `deployedFor[0]` is the last deployed compose file, with its secrets masked as
- * `HIDDEN`.
+ * `file` mounts for the first time. `deployedFor[0]` is the last deployed compose file.
  */
 export function mountsOf(
   stack: string,
@@ -28,11 +27,22 @@ export function mountsOf(
   { savedMounts, isNew, deployedFor }: StackHistory,
 ): Mounts {
   const present = mountSourcesIn(stack, file);
-  // Older states have no saved mounts. Unless they show all mounts of the last deployment, every mount counts as an earlier one.
-  const deployed = deployedFor && mountSourcesIn(stack, deployedFor[0]);
-  const assumed = deployed?.every(name => !name.includes(HIDDEN)) ? deployed : present;
-  const earlier = savedMounts?.mounts ?? (isNew ? [] : assumed);
+  if (savedMounts?.mounts) return splitMounts(present, savedMounts.mounts);
+  if (isNew) return splitMounts(present, []);
+
+  // An older version has saved no mounts. If its compose file does not tell them either, no mount counts as new, because
+  // a new mount may start empty.
+  return splitMounts(present, lastDeployedMounts(stack, deployedFor?.[0]) ?? present);
+}
+
+function splitMounts(present: readonly string[], earlier: readonly string[]): Mounts {
   return { earlier_mounts: [...earlier], new_mounts: present.filter(name => !earlier.includes(name)) };
+}
+
+/** Returns the mounts of the last deployed compose file, unless that file is unknown, or a mount's name is masked. */
+function lastDeployedMounts(stack: string, file: unknown): string[] | undefined {
+  const mounts = file === undefined ? undefined : mountSourcesIn(stack, file);
+  return mounts?.some(name => name.includes(HIDDEN)) ? undefined : mounts;
 }
 
 /** Returns the names of the volumes, and the host paths, that the services of a translated compose file mount. */

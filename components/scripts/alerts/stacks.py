@@ -113,10 +113,12 @@ def awaited_stacks(swarm: Swarm, stacks: Mapping[str, ExpectedStack]) -> list[Vi
 def missing_stacks(swarm: Swarm, stacks: Mapping[str, ExpectedStack]) -> Iterator[Violation]:
     """Reports the stacks that should be running, but have no services or still await their deployment."""
     for stack, expectation in sorted(stacks.items()):
+        # The run of a job is a temporary service, which does not count.
         is_empty = all(service.spec.is_run for service in swarm.services_of(stack).values())
         # While a stack that was removed by hand is deployed again, all its services are new.
         is_starting = swarm.services_of(stack).keys() <= starting_services(swarm, {stack: expectation})
-        if expectation.is_awaited or (expectation.is_expected and (is_empty or is_starting)):
+        has_vanished = expectation.is_expected and (is_empty or is_starting)
+        if has_vanished or expectation.is_awaited:
             yield Violation(
                 Rule.STACK,
                 stack,

@@ -48,10 +48,11 @@ def before_route_change(who: str, name: str, spec: Optional[ServiceSpec]) -> Non
 def update_fallback_service(who: str, upcoming: Mapping[str, Optional[ServiceSpec]]) -> None:
     """Creates or updates the fallback service, whose routers respond with 503 for services without a task.
 
-    Does nothing if the swarm has no proxy, or if `upcoming` cannot affect an existing fallback service.
+    Does nothing if the swarm has no proxy.
 
     upcoming: by name, the spec that a service is about to get, or None if the service is about to be
-    removed."""
+    removed. If it names only services without routes, nothing is done. If it is empty, the routers are
+    written for the services as they are."""
 
     def services_with_label(key: str) -> list[Json]:
         return ask("GET", "/services", filters=json.dumps({"label": [key]}), status="true") or []
@@ -61,18 +62,19 @@ def update_fallback_service(who: str, upcoming: Mapping[str, Optional[ServiceSpe
         503 for a service without tasks. Creates that service, or updates it if its labels are outdated."""
         listed = {entry["Spec"]["Name"]: entry for entry in services_with_label("traefik.enable")}
         fallback = listed.pop(NAME, None)
-        # `upcoming` has the specs that services are about to get, or None for a removal.
         change_affects_fallback = fallback and upcoming.keys() & listed.keys()
         if upcoming and not change_affects_fallback:
             return
 
         specs = (upcoming.get(name, ServiceSpec(listed[name]["Spec"])) for name in sorted(listed))
         running = {name for name, entry in listed.items() if entry["ServiceStatus"].get("RunningTasks")}
+        # A service has not run yet with its upcoming spec.
+        running -= upcoming.keys()
         current = objects_of(ServiceSpec(fallback["Spec"])) if fallback else {}
         routers = [
             copy
             for spec in filter(None, specs)
-            for copy in fallback_routers_of(spec, spec.name in running - upcoming.keys(), current.values())
+            for copy in fallback_routers_of(spec, spec.name in running, current.values())
         ]
         proxies = services_with_label(INGRESS_LABEL)
         if not proxies or not (fallback or routers):

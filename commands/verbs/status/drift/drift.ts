@@ -87,22 +87,31 @@ export async function findDrift(
   };
 }
 
+/**
+ * Returns whether a component is the cluster's `Network`, which creates the firewall, or the cluster's ingress. Returns
+ * `undefined` for any other component, such as the ingress of another cluster in the same program.
+ */
+function partManagedBy(
+  { type, parent, outputs }: StateResource,
+  cluster: Cluster,
+  clusterUrn: string | undefined,
+): Part | undefined {
+  if (type === "digitalocean-swarm:index:Network" && parent === clusterUrn) return "firewall";
+
+  const { host } = (outputs?.access ?? {}) as { host?: string };
+  const isIngress = type === "digitalocean-swarm:index:SwarmIngress" && host === cluster.controlEndpoint;
+  return isIngress ? "ingress" : undefined;
+}
+
 /** Returns the resources of the cluster's network and ingress that have a comparison. */
 function managedResources(cluster: Cluster, state: readonly StateResource[]): Managed[] {
   const component = componentOf(cluster, state);
-  const partOf = (parentUrn?: string): Part | undefined => {
-    const { type = "", parent, outputs } = state.find(({ urn }) => urn === parentUrn) ?? {};
-    if (type === "digitalocean-swarm:index:Network" && parent === component?.urn) return "firewall";
-    const { host } = (outputs?.access ?? {}) as { host?: string };
-    return type === "digitalocean-swarm:index:SwarmIngress" && host === cluster.controlEndpoint
-      ? "ingress"
-      : undefined;
-  };
 
   const managed = state
     .filter(resource => resource.type.startsWith("digitalocean:") && !resource.delete)
     .flatMap(resource => {
-      const part = partOf(resource.parent);
+      const parent = state.find(({ urn }) => urn === resource.parent);
+      const part = parent && partManagedBy(parent, cluster, component?.urn);
       const compare = part && COMPARISONS[part][resource.type];
       return part && compare ? [{ part, resource, compare }] : [];
     });

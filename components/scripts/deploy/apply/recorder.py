@@ -82,12 +82,15 @@ class ReleaseRecorder:
         only a failed deployment has left those services."""
         running = self.swarm.services_of(self.request.name)
         servers = {name for name, service in running.items() if not is_one_off(service)}
-        if not self.live and servers - self.facts.unproven - self.plan.unpruned.keys():
+        # These services have never passed a deployment's checks, or are not a part of the compose file.
+        unreleased = {*self.facts.unproven, *self.plan.unpruned}
+        if not self.live and servers - unreleased:
             summary = Summary(1, timestamp(), subject=EARLIER_SUBJECT)
             with self.warning_on_failure():
                 record = describe_release(
                     summary, self.with_earlier_file, self.swarm, self.plan, self.facts.listening
                 )
+                # Nothing shows which one-offs and hooks that release has run.
                 self.write(replace(record, step_codes=()))
 
     def close_attempt(self) -> None:

@@ -98,8 +98,13 @@ export function layerOf(document: Tree, layerContext: LayerContext): Layer {
   return { file: layerContext.file, tree, resets, removals };
 }
 
+/**
+ * Gives each definition in `tree` a copy of its settings with their `${NAME}` references intact, under the key
+ * `AS_WRITTEN`. stack/variable-sources.ts finds out from that copy which settings use a variable.
+ */
 function addAsWritten(tree: Tree, document: Tree, layerContext: LayerContext): void {
-  // The copy must not count towards the stack's size limit.
+  // With `isAsWritten`, `interpolated` substitutes nothing, and only copies the document. The copy must not count towards
+  // the stack's size limit.
   const context = { ...layerContext, isAsWritten: true, budget: new Budget() };
   const written = treeOf(interpolated(document, [], [], new Map(), context));
 
