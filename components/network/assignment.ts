@@ -8,14 +8,8 @@ import type * as pulumi from "@pulumi/pulumi";
 import { lateOptions } from "../common/late-options";
 import { providerOf } from "../common/provider-of";
 import { known } from "../common/run";
-import { lastState } from "../last-state/read";
-import type { LastState } from "../last-state/state";
+import { mayBeUnrecorded } from "../last-state/assignments";
 import { assignmentRetries } from "./assignment-retries";
-
-interface AssignmentArgs {
-  readonly ipAddress: string;
-  readonly dropletId: number;
-}
 
 export interface IpAssignment {
   readonly resource: digitalocean.ReservedIpAssignment;
@@ -33,7 +27,7 @@ export function assignReservedIp(
   let isImported = false;
   const late = lateOptions(async () => {
     const wanted = await known(args);
-    if (!wanted || !mayBeUnrecorded(wanted, await lastState())) return {};
+    if (!wanted || !(await mayBeUnrecorded(wanted))) return {};
 
     isImported = (await readAssignedDroplet(name, reservedIp, opts.parent)) === wanted.dropletId;
     return { import: isImported ? `${wanted.ipAddress},${wanted.dropletId}` : undefined };
@@ -48,14 +42,6 @@ export function assignReservedIp(
     retainOnDelete: true,
   });
   return { resource, isImported: () => isImported };
-}
-
-/** Returns whether an earlier update may have made an assignment without recording it. */
-export function mayBeUnrecorded({ ipAddress, dropletId }: AssignmentArgs, state: LastState): boolean {
-  const isRecorded = state
-    .all<AssignmentArgs>("ReservedIpAssignment")
-    .some(({ outputs }) => outputs.ipAddress === ipAddress && outputs.dropletId === dropletId);
-  return !isRecorded && state.hasId(ipAddress) && state.hasId(String(dropletId));
 }
 
 /**

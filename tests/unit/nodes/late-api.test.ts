@@ -3,9 +3,9 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import { Account } from "../../../components/account/account";
+import { lacksOnlyAssignment } from "../../../components/last-state/assignments";
 import type { LastCluster } from "../../../components/last-state/cluster";
 import { LastState } from "../../../components/last-state/state";
-import { mayBeUnrecorded } from "../../../components/network/assignment";
 import { isWorthRetrying } from "../../../components/network/assignment-retries";
 import { forgottenIp } from "../../../components/network/reserved-ip-options";
 import { IP_PROVIDER, reservedIpProvider } from "../../../components/network/reserved-ip-provider";
@@ -158,7 +158,7 @@ describe("an import", () => {
     ["has a new droplet", { ...ip, ...assignmentTo(6) }, false],
     ["has a new IP", droplet, false],
   ])("may be needed for an assignment that %s", (_title, resources, expected) => {
-    expect(mayBeUnrecorded({ ipAddress: IP, dropletId: 7 }, new LastState(resources))).toBe(expected);
+    expect(lacksOnlyAssignment(new LastState(resources), { ipAddress: IP, dropletId: 7 })).toBe(expected);
   });
 
   test.each([
