@@ -18,12 +18,16 @@ const FIX_MANAGERS =
 const NEW_SWARM =
   "The deployment keeps the volumes and any damaged files. If no manager's state is intact, the deployment forms a new swarm, which lacks any services that you deployed by hand; see docs/recovery.md";
 
-/** Returns whether the managers show that none of them has a leader. A manager that was not inspected may have one. */
+/**
+ * Returns whether the managers show that none of them has a leader. The managers that were not inspected can have a leader
+ * only if they are a majority by themselves.
+ */
 export function isLeaderless(evidence: Evidence): boolean {
   const { swarm, managers, account } = evidence;
   const unknown = managers.filter(
     ({ name }) => !evidence.host(name) && account.running?.includes(name) !== false,
   );
+  // Only a manager with a leader can report the swarm's state.
   const hasAnyLeader = swarm !== undefined || managers.some(({ name }) => hasLeader(evidence.host(name)));
   return !hasAnyLeader && 2 * unknown.length <= managers.length;
 }

@@ -14,7 +14,7 @@ from release.record import ReleaseRecord, ServiceRecord
 def may_be_database(spec: ServiceSpec, is_built: bool, is_application: bool) -> bool:
     """Returns whether a service's older image may be unable to run on the service's files. A declared role
     decides. Otherwise every pulled image with persistent files counts, because nothing shows what that image
-    does with its files."""
+    does with its files. A built image counts unless the compose file shows that it is an application."""
     if spec.defines_job:
         return False
     if spec.declared_role:
