@@ -43,7 +43,7 @@ export const lastState = oncePerRun(async (): Promise<LastState> => {
     } catch (error) {
       const reasons = [...new Set([engineError, error].map(reasonOf))].join("; ");
       void log.warn(
-        `could not read the stack's last state (${reasons}). As a result, all nodes must be up, changes to \`imageCleanup\` are not applied to running nodes, and nothing checks that \`name\`, \`region\`, \`vpc\` and the other fixed settings are unchanged. ${STATE_ADVICE}`,
+        `could not read Pulumi's state (${reasons}). As a result, all nodes must be up, changes to \`imageCleanup\` are not applied to running nodes, and nothing checks that \`name\`, \`region\`, \`vpc\` and the other fixed settings are unchanged. ${STATE_ADVICE}`,
       );
       return new LastState({}, reasons);
     }
@@ -93,7 +93,7 @@ const STATE_ADVICE =
  */
 export function unreadableStateError(risk: string): UserError {
   return new UserError(
-    `could not read the stack's last state, so this \`up\` cannot tell ${risk}. No data was deleted. ${STATE_ADVICE}, then run \`pulumi up\` again`,
+    `could not read Pulumi's state, so this \`up\` cannot tell ${risk}. No data was deleted. ${STATE_ADVICE}, then run \`pulumi up\` again`,
   );
 }
 

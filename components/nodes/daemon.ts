@@ -163,7 +163,7 @@ function checkRaw(raw: Readonly<Record<string, unknown>>, report: Report): void 
   // https://docs.docker.com/engine/network/firewall-nftables/
   if (raw["firewall-backend"] === "nftables" && !enablesSwarmNftables(raw.features))
     report(
-      "prevents the host from joining a swarm: overlay networks support only iptables. Remove the setting",
+      "prevents the host from joining a swarm before Docker 29.10, and is not tested with newer versions. Remove the setting",
       ".raw.firewall-backend",
     );
 }

@@ -68,9 +68,7 @@ export function planOf(context: StackContext): Plan {
     const unserved = cluster ? await unservedUrlErrors(cluster.resource, name, real.urls) : [];
     raise(errorPrefix, [...real.errors, ...reservedPortErrors(real, cluster?.ports ?? {}), ...unserved]);
     if (!last.isKnown && Object.keys(real.file.volumes).length > 0)
-      throw unreadableStateError(
-        `whether the stack ${name} is an existing stack under a new name, and would start on empty volumes`,
-      );
+      throw unreadableStateError(`whether ${name} was renamed, and would start on empty volumes`);
 
     const variables = mapValues(requested.variables, (value, key) => (secret.includes(key) ? HIDDEN : value));
     const redacted = readCompose({ ...requested, variables, secrets, hides: true });

@@ -157,7 +157,7 @@ describe("refusals", () => {
     [
       "is in another swarm",
       { state: "active", manager: true },
-      "this host (the-host) belongs to swarm other, not to the-cluster; nothing was changed",
+      "this host (the-host) belongs to swarm other, not to the-cluster; nothing was changed. Check that the address leads to this cluster",
     ],
     ["is no manager", {}, "this host (the-host) is not a manager of the swarm (state: inactive)"],
     [

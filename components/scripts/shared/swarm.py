@@ -59,7 +59,11 @@ def require_manager_of(who: str, cluster: str) -> Json:
     if not swarm:
         fail(who, missing)
     if swarm["ID"] != cluster:
-        fail(who, f"{HERE} belongs to swarm {swarm['ID']}, not to {cluster}; nothing was changed")
+        fail(
+            who,
+            f"{HERE} belongs to swarm {swarm['ID']}, not to {cluster}; nothing was changed. Check that the"
+            " address leads to this cluster, and run 'digitalocean-swarm status'",
+        )
     return swarm
 
 

@@ -32,7 +32,10 @@ export function storeErrors(builds: Compose["builds"], cluster?: ProgramCluster)
     }));
   const path = "build.repository";
   if (cluster && !cluster.ports.store)
-    errors.push({ path, reason: "`cluster` needs the cluster's `imageStore: true`" });
+    errors.push({
+      path,
+      reason: "is `cluster`, but the image store is off. Set `imageStore: true` on the SwarmCluster",
+    });
   if (!surroundings().hasSsh())
     errors.push({ path, reason: "`cluster` sends images with `ssh`; install OpenSSH's client" });
   return errors;

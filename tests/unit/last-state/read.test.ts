@@ -61,7 +61,7 @@ test("if the engine refuses, a cluster has the same resources, and one warning s
   const world = await makeCluster({}, { answers: { ...after(usual), ...REFUSED } });
   expect(world.list()).toEqual(usual.list());
   expect(world.warnings).toEqual([
-    expect.stringMatching(/last state \(.*unrecognized function name\).*`region`/),
+    expect.stringMatching(/Pulumi's state \(.*unrecognized function name\).*`region`/),
   ]);
 });
 

@@ -165,6 +165,15 @@ test.each([
   await expect(waitForProgram(() => digitalocean.getVpc({ name: "mine" }))).rejects.toThrow();
 });
 
+test("a stack that needs the image store is refused with the setting that turns the store on", async () => {
+  await pulumi.runtime.setMocks(swarmMocks());
+  const compose = path.join(save(folder, { "plain.yaml": "services: { web: { build: . } }" }), "plain.yaml");
+  const built = { compose, build: { repository: "cluster" } };
+  await expect(
+    waitForProgram(() => new SwarmStack("shop", { ...built, cluster: smallCluster("plain").access })),
+  ).rejects.toThrow(/the image store is off\. Set `imageStore: true` on the SwarmCluster/);
+});
+
 test("a droplet that is no node keeps the ID that the test's mocks return", async () => {
   await pulumi.runtime.setMocks(plainMocks({}));
   const { id } = await waitForProgram(() => {

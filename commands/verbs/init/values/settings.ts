@@ -87,5 +87,9 @@ export function settingsNamed(typed: string, draft: Draft): [Setting, ...Setting
 
   const [first, ...others] =
     existing.length > 0 ? existing : receivers.map(receiver => newSetting(receiver, name));
-  return first ? [first, ...others] : refuse(`write SERVICE:${name}. The services are ${namesOf(services)}`);
+  return first
+    ? [first, ...others]
+    : refuse(
+        `cannot tell which service gets ${name}. Write SERVICE:${name}, with one of these services: ${namesOf(services)}`,
+      );
 }

@@ -77,7 +77,7 @@ export function warnOfStoredFiles(
     )
       translation.addError(
         stored.settingOf(copy),
-        "is JSON, but this env file is also mounted unchanged. Store the file as NAME=value lines: see docs/variables.md",
+        'is stored as JSON, but a service mounts the file, and needs NAME=value lines. Store the file again with `pulumi config set --secret --raw --path`: see "Stored files" in docs/variables.md',
       );
 
     if (stored.read(copy)?.includes("\ufffd"))

@@ -49,17 +49,14 @@ export const LAST_STATE: readonly Scenario[] = [
       await world.use(REFUSING);
       const blind = { env: { NO_EXPORT: "1" } };
       const small = { ...ALONE, workers: workers(1) };
-      const warning = /warning: could not read the stack's last state \(unknown stack "refused"/;
+      const warning = /warning: could not read Pulumi's state \(unknown stack "refused"/;
       assert.match((await world.up(small, blind)).log, warning);
       assert.equal((await world.up(small, blind)).changes.delete, 0);
       assert.match(
         await world.upFails(ALONE, blind),
         /cannot tell whether it would delete data on swarm-worker-0/,
       );
-      assert.match(
-        await world.upFails({ ...small, ...SHOP }, blind),
-        /cannot tell whether the stack shop is an existing stack/,
-      );
+      assert.match(await world.upFails({ ...small, ...SHOP }, blind), /cannot tell whether shop was renamed/);
 
       assert.doesNotMatch((await world.up({ ...ALONE, ...SHOP })).log, warning);
       assert.match(

@@ -162,6 +162,16 @@ test.each([true, false])(
   },
 );
 
+test("a variable for an unknown service is asked for again, with the names of the services", async () => {
+  await interview(
+    { "compose.yaml": built("environment: [APP_ENV=local]") },
+    { "Variables to set": ["wbe:MAIL_KEY", "web:MAIL_KEY"], "Production's value": ["typed"] },
+  );
+  expect(printed).toMatch(
+    /annot tell which service gets MAIL_KEY\. Write SERVICE:MAIL_KEY, with one of these\s+services: web/,
+  );
+});
+
 test("two servers' different passwords under one name are set one by one", async () => {
   const servers = ["queue", "cache"].map(
     name => `${name}: { image: valkey, environment: [REDIS_PASSWORD=${name}] },`,

@@ -102,3 +102,10 @@ test.each(['"a\nb=c"', "'a\nb=c' # d", "`a\nb=c`", "-----BEGIN KEY-----\nabc=\n-
   "no part of the value %j counts as a name",
   value => expect([...lenientEntries(`A=${value}\n# C=1\nB=`).keys()]).toEqual(["A", "B"]),
 );
+
+test("an env file that is stored as JSON cannot be mounted, and the error says how to store it again", () => {
+  const storedFiles = { ".env": JSON.stringify({ PASSWORD: "PASSWORD=stored-password-1234" }) };
+  expect(withCopy(mounting("env_file: .env"), { storedFiles }).errors).toEqual([
+    expect.stringMatching(/is stored as JSON, but a service mounts .* `pulumi config set --secret --raw/),
+  ]);
+});
