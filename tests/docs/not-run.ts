@@ -6,11 +6,13 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
   "CONTRIBUTING.md": {
     Scenarios: ["CI runs it"],
     "Repeat a failure": ["it needs a failure"],
+    "Move a cluster out of a clone": ["a scenario runs it in another folder"],
     "Random walks": ["one of the scenarios is a walk"],
     "Random damage": ["these commands run a scenario"],
     "Random edits": ["one of the scenarios is a short run"],
   },
   "README.md": {
+    "As a Pulumi component": ["its lines are those of docs/swarm.md, which a scenario pastes"],
     "From a compose file": ["the scenarios of the guides and of rollbacks run them"],
     "The demo and the tests": ["it installs packages and starts a lab of its own", "CI runs it"],
   },
@@ -27,6 +29,9 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
   "docs/files.md": {
     "Files outside volumes": ["the warning needs a service that has written data outside its volumes"],
   },
+  "docs/first-site.md": {
+    "The first release": ["it is the README's block, which a scenario pastes"],
+  },
   "docs/images.md": {
     "The image store": ["the scenarios of the image store do the same"],
   },
@@ -38,9 +43,6 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
   },
   "docs/program.md": {
     Targets: ['the scenario "plans:" runs both'],
-  },
-  "docs/projects.md": {
-    "In a clone": ["a scenario runs it in another folder"],
   },
   "docs/recovery.md": {
     "The only droplet is gone": ["the recovery scenarios do the same"],

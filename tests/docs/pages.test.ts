@@ -42,6 +42,28 @@ test("the tutorial deploys the README's compose file", () => {
   expect(inTutorial).toBe(inReadme);
 });
 
+/** Returns the first block of a page that contains `words`. */
+const blockWith = (page: string, words: string): string =>
+  fencesOf(pageAt(page)).find(({ text }) => text.includes(words))?.text ?? `${page} lacks ${words}`;
+
+test("the tutorial begins with the README's commands, which a scenario pastes", () => {
+  const init = "digitalocean-swarm init";
+  expect(blockWith("docs/first-site.md", init)).toBe(blockWith("README.md", init));
+});
+
+test("the README's commands for the component are those that a scenario pastes from docs/swarm.md", () => {
+  const pasted = fencesOf(pageAt("docs/swarm.md"))
+    .filter(
+      ({ info, heading }) => info === "run" && ["In your own program", "Create the swarm"].includes(heading),
+    )
+    .flatMap(({ text }) => text.trim().split("\n"));
+  // The README's reader has created the folder for `index.ts`.
+  expect([
+    "mkdir ~/my-swarm && cd ~/my-swarm",
+    ...blockWith("README.md", "pulumi up").trim().split("\n"),
+  ]).toEqual(pasted);
+});
+
 test("the manual installs this version, and the changelog begins with it", () => {
   const tarballs = [...PAGES.values()].join().match(/digitalocean-swarm-[\d.]+tgz/g);
   expect(new Set(tarballs)).toEqual(new Set([`digitalocean-swarm-${version}.tgz`]));

@@ -1,4 +1,4 @@
-/** Warns about labels that are meant for this package, but have no effect. docs/labels.md lists the labels. */
+/** Warns about labels that are meant for this package, but have no effect. docs/compose.md lists the labels. */
 import { isTypoOf } from "../../../common/typos";
 import { type Tree, treeOf } from "../tree";
 import type { TranslationContext } from "./context";
@@ -58,5 +58,5 @@ function adviceFor(key: string, labels: Tree, section: string): string | undefin
   const digitsOf = (label: string) => label.replaceAll(/\D/g, "");
   const meant = similar.find(label => digitsOf(label) === digitsOf(key)) ?? similar.join(" or ");
   if (meant) return `did you mean ${meant}?`;
-  return key.startsWith(PREFIX) ? "choose one of the labels in docs/labels.md" : undefined;
+  return key.startsWith(PREFIX) ? 'choose one of the "Labels" in docs/compose.md' : undefined;
 }

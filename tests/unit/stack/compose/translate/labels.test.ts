@@ -16,7 +16,7 @@ test.each([
   ["digitalocean-swarm.allow_5xx: true", "did you mean digitalocean-swarm.allow-5xx?"],
   ["digitalocean-swarm.rol: database", "did you mean digitalocean-swarm.role?"],
   ["DigitalOcean_Swarm.role: database", "did you mean digitalocean-swarm.role?"],
-  ["digitalocean-swarm.healthcheck: off", "choose one of the labels in docs/labels.md"],
+  ["digitalocean-swarm.healthcheck: off", 'choose one of the "Labels" in docs/compose.md'],
 ])("the label %s is ignored", (label, advice) => {
   const key = label.replace(/:.*/, "");
   expect(warningsOf(web(`labels: { ${label} }`))).toEqual([
@@ -61,7 +61,7 @@ test.each([
 });
 
 test("the manual lists exactly the labels that give no warning", () => {
-  const listed = pageAt("docs/labels.md").match(/(?<=^\| \[`digitalocean-swarm\.)[\w-]+/gm);
+  const listed = pageAt("docs/compose.md").match(/(?<=^\| \[`digitalocean-swarm\.)[\w-]+/gm);
   expect(listed).toEqual(SERVICE_LABELS.toSorted());
 });
 
