@@ -48,6 +48,10 @@ const CHANGES = [...PAGES]
   }))
   .filter(({ changes }) => changes.length > 0);
 
+const VOLUME_BACKUPS = CHANGES.filter(({ page }) => page === "docs/backups.md")
+  .flatMap(({ changes }) => changes)
+  .filter(([key]) => key?.startsWith("volumeBackups."));
+
 const KEY = generatePrivateKey("ed25519");
 /** The values that a reader, the shell or a prompt puts in place of some words, or gives to a key. */
 const TYPED: Readonly<Record<string, string>> = {
@@ -65,10 +69,12 @@ test("there are commands that change a part of the configuration", () => {
 
 test.each(CHANGES)(
   "$page: the tutorial's project accepts the values that its `pulumi config set --path` commands set",
-  async ({ changes }) => {
+  async ({ page, changes }) => {
     const [tutorial] = examplesIn("", pageAt("docs/configure.md"));
     const values = Object.fromEntries(keysOf(tutorial?.text ?? ""));
-    for (const [key = "", value = ""] of changes)
+    // After a lost passphrase, only the secrets of the backups are set again.
+    const earlier = page === "docs/recovery.md" ? VOLUME_BACKUPS : [];
+    for (const [key = "", value = ""] of [...earlier, ...changes])
       setPath(values, key, TYPED[key] ?? TYPED[value] ?? value.replace(/^'(.*)'$/, "$1"));
     await configure(values);
     const { name, args } = readConfig();

@@ -1,5 +1,7 @@
+const PROCEDURES = 'the scenario "docs: the procedures" pastes it';
+
 /**
- * The `console` blocks that no scenario pastes unchanged, by page and heading, with one reason for each block. The reasons
+ * The `console` blocks that are not marked with `run`, by page and heading, with one reason for each block. The reasons
  * are not in the pages, because users also read the installed manual as plain text.
  */
 export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
@@ -18,13 +20,14 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
   },
   "docs/backups.md": {
     "Set it up": ["the scenario of the README's first example does the same"],
-    "With plain restic": ["it needs your bucket"],
+    "With plain restic": [PROCEDURES],
     "The swarm's state": ["another scenario does the same"],
     "Restore a swarm whose managers are all lost": ["another scenario does the same"],
     "Get files from a snapshot": ["another scenario does the same"],
   },
   "docs/data.md": {
-    "Volumes that outlive their node": ["another scenario does the same"],
+    "Volumes that outlive their node": [PROCEDURES],
+    "Start again with an empty volume": [PROCEDURES],
   },
   "docs/files.md": {
     "Files outside volumes": ["the warning needs a service that has written data outside its volumes"],
@@ -34,6 +37,9 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
   },
   "docs/images.md": {
     "The image store": ["the scenarios of the image store do the same"],
+  },
+  "docs/migrating.md": {
+    "Move to a new cluster": Array<string>(7).fill(PROCEDURES),
   },
   "docs/operate.md": {
     "Renew the API token": ['the scenario "status:" renews a token'],
@@ -48,7 +54,7 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
     "The only droplet is gone": ["the recovery scenarios do the same"],
     "Copy the data from a replaced droplet": ["the recovery scenarios do the same"],
     "Abandoned copies": ["it needs a lost swarm"],
-    "The state is lost": ["lost-state.slow.test.ts pastes it", "lost-state.slow.test.ts pastes it"],
+    "The state is lost": ["lost-state.slow.test.ts pastes it", ...Array<string>(3).fill(PROCEDURES)],
   },
   "docs/releases.md": {
     Releases: ["the scenario of the tutorial deploys a release"],

@@ -6,6 +6,7 @@ from data.abandoned import unmark_copies
 from data.inventory import take_inventory
 from model.swarm import titles
 from model.volume import Volume
+from shared.service_labels import UNMOUNT_LABEL
 from shared.swarm import membership_lock
 from volumes.find_nodes import LIST_ADVICE, find_node
 
@@ -32,7 +33,10 @@ def remove(name: str, source: str) -> None:
             may_start = copy.is_current and user.spec.pins.get(name) in (None, copy.id)
             if may_start or node in swarm.nodes_used(user, name):
                 raise Refusal(
-                    f"{user.name} uses {name}: remove that mount from the compose file, and run `pulumi up`"
+                    f"{user.name} uses {name}, so nothing was removed. To keep the mount, see"
+                    ' "Start again with an empty volume" in docs/data.md. Otherwise remove the mount from'
+                    f" the compose file, add the label `{UNMOUNT_LABEL}: {name}` to the service's"
+                    " `deploy.labels`, run `pulumi up`, and repeat this command"
                 )
 
         reply({"from": node.hostname})

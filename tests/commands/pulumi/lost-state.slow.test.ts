@@ -1,5 +1,5 @@
 /** Pastes the commands of "The state is lost" in docs/recovery.md, with the real Pulumi CLI. */
-import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, truncateSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import * as path from "node:path";
 
@@ -58,9 +58,7 @@ withPulumi("after a lost passphrase, a new Pulumi stack deploys, and the old sta
   user.env.PULUMI_CONFIG_PASSPHRASE = "new";
 
   await user.run(RENAME);
-  const file = path.join(user.dir, "Pulumi.prod.yaml");
-  writeFileSync(file, readFileSync(file, "utf8").replaceAll(/^(encryptionsalt:| {2}shop:key:\n).*\n/gm, ""));
-  await user.run("pulumi stack init prod");
+  expect(await user.run("pulumi config get key")).toContain("# unset");
   await user.release("third");
   expect(user.live).toBe("third");
 

@@ -73,6 +73,7 @@ import { EXAMPLES } from "./manual/examples";
 import { FIRST_EXAMPLE } from "./manual/first-example";
 import { GUIDES } from "./manual/guides";
 import { INSTALLED } from "./manual/installed";
+import { PROCEDURES } from "./manual/procedures";
 import { TEAM } from "./manual/team";
 import { WORKFLOW } from "./manual/workflow";
 import { COMPOSE_APPLICATIONS } from "./releases/compose-applications";
@@ -125,6 +126,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
     ...RULES_IN_PULUMI,
   ],
   ...inParts([...GUIDES, ...FIRST_EXAMPLE, ...DEVELOPMENT_FILES, ...DOCS], 1),
+  [PROCEDURES],
   [SHORT_GATE],
   [STATUS],
   FORMS,

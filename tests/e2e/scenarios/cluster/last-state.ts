@@ -30,7 +30,7 @@ export const LAST_STATE: readonly Scenario[] = [
       assert.match((await world.driver.preview(world.config(ALONE))).log, named);
       assert.match(await command(world, "doctor --address 198.18.0.1"), named);
 
-      // The steps of "The state is lost" in docs/recovery.md. The lab's `exec` stands in for the Recovery Console.
+      // "The state is lost" in docs/recovery.md, with the old `reservedIp`. The lab's `exec` stands in for the Recovery Console.
       assert.match((await world.up({ ...ALONE, reservedIp })).log, named);
       const pack =
         "docker service scale shop_db=0 >&2 && tar -C /var/lib/docker/volumes/shop_rows/_data --numeric-owner -c . | base64";
