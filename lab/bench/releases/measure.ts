@@ -72,7 +72,9 @@ async function withProjects(
       await Outside.with(world, async outside => {
         say("creating a cluster for each version");
         const creations = packages.map(async ({ version, folder }) => {
-          const project = new Project(world, outside, path.join(dir, version), `v-${version}`);
+          // A cluster's name becomes part of its hostnames, which allow no dot.
+          const name = `v-${version.replaceAll(".", "-")}`;
+          const project = new Project(world, outside, path.join(dir, version), name);
           await project.create(folder);
           return [version, project] as const;
         });
