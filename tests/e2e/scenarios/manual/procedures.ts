@@ -39,6 +39,15 @@ async function paste({ reader }: OrderBook, page: string, text: string): Promise
 async function importAndStart(book: OrderBook, oldDroplet: string): Promise<void> {
   const { world } = book;
   await paste(book, "migrating", "volumes import");
+  // A user takes minutes to power the droplet off, and the old site must not accept an order meanwhile.
+  const { stdout: services } = await world.lab.exec(oldDroplet, [
+    "docker",
+    "service",
+    "ls",
+    "--format={{.Name}}",
+  ]);
+  assert.match(services, /proxy/);
+  assert.doesNotMatch(services, /^shop_/m);
 
   await world.lab.act(oldDroplet, "power_off");
   for (const { id } of await book.records()) await ask(world, "DELETE", `domains/${DOMAIN}/records/${id}`);
