@@ -105,10 +105,7 @@ async function failures(example: Example): Promise<void> {
   );
   assert.match(build, /changes web: image[^]*error: [^]*a typo/);
 
-  await reader.save(
-    "../compose.yaml",
-    compose.replace("8000, interval: 5s, start_period: 1m", "8001, interval: 1s"),
-  );
+  await reader.save("../compose.yaml", compose.replace(/8000, interval: [^}]*/, "8001, interval: 1s "));
   assert.match(await deploy(example, "fails", "--yes"), /rolls back[^]*error: [^]*health\s+check[^]*8001/);
 }
 
