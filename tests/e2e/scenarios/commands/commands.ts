@@ -162,8 +162,7 @@ export const COMMANDS: readonly Scenario[] = [
       assert.match(stdout, /^flowchart TB\n/);
       for (const word of ["manager-0", "worker-1", "metrics", "8080/tcp"])
         assert.ok(stdout.includes(word), stdout);
-      world.picture = (await swarm(world, ["topology", "--svg"])).stdout;
-      assert.match(world.picture, /^<svg /);
+      assert.match((await swarm(world, ["topology", "--svg"])).stdout, /^<svg /);
 
       const bundle = await withConfig(world, {}, file => swarm(world, ["bundle", "--config", file]));
       assert.equal(bundle.exitCode, 0, bundle.stderr);

@@ -9,6 +9,7 @@ import { type Example, FIRST_PASSWORD, withFirstExample } from "../../fixtures/f
 import { say } from "../../runner/make-world";
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
+import { assertScreenOfReadme, drawExample } from "./deploy-readme";
 import { showResults } from "./deploy-results";
 import { showScreens } from "./deploy-screens";
 
@@ -83,6 +84,9 @@ async function release(example: Example): Promise<void> {
   assert.doesNotMatch(screen, /warning/);
   assert.ok(screen.split("\n").reduce((rows, line) => rows + Math.ceil(line.length / COLUMNS), 0) <= 15);
   assert.ok((await pageOf(example.site)).includes(name));
+
+  await drawExample(example);
+  assertScreenOfReadme(example, screen);
 }
 
 async function warnings(example: Example): Promise<void> {

@@ -46,7 +46,7 @@ async function importAndStart(book: OrderBook, oldDroplet: string): Promise<void
     "ls",
     "--format={{.Name}}",
   ]);
-  assert.match(services, /proxy/);
+  assert.match(services, /^ingress_traefik$/m);
   assert.doesNotMatch(services, /^shop_/m);
 
   await world.lab.act(oldDroplet, "power_off");
