@@ -66,6 +66,7 @@ async function newRegion(book: OrderBook): Promise<void> {
     await paste(book, "migrating", "pulumi config set name");
     await paste(book, "migrating", "volumes export");
     await importAndStart(book, hostname);
+    await reader.swarm("volumes backup");
     await paste(book, "migrating", "pulumi destroy");
   });
 
