@@ -279,8 +279,7 @@ export class Narrator implements Listener {
    */
   private onError(urn: string, text: string): void {
     this.isConfigTooLarge ||= isProgram(urn) && CONFIG_TOO_LARGE.test(text);
-    const isGenericFailure = /^(update|preview) failed$/.test(text);
-    if (this.isConfigTooLarge || (this.runSummary.hasError && isGenericFailure)) return;
+    if (this.isConfigTooLarge) return;
 
     // The provider's error has the script's command line and all of its output.
     const errors = isScript(urn)

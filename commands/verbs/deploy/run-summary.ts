@@ -15,6 +15,9 @@ const comparable = (text: string): string =>
     .replaceAll(/\s+/g, " ")
     .trim();
 
+/** What Pulumi adds after the error that has ended a run. The last text is the error of a call that was still open. */
+const AFTER_FAILURE = /^((update|preview) failed|grpc: the client connection is closing)$/;
+
 export class RunSummary {
   private entries: { readonly urn: string; readonly message: Message }[] = [];
 
@@ -23,12 +26,14 @@ export class RunSummary {
     private readonly stacks: Stacks,
   ) {}
 
-  public get hasError(): boolean {
+  private get hasError(): boolean {
     return this.entries.some(({ message }) => message.kind === "error");
   }
 
-  /** Saves a resource's message for the summary, unless it repeats an earlier message. */
+  /** Saves a resource's message for the summary, unless it repeats an earlier message or only follows from an error. */
   public add(urn: string, message: Message): void {
+    if (this.hasError && AFTER_FAILURE.test(message.text)) return;
+
     // For `pulumi up`, the program repeats a script's messages without their source.
     const isRepeated =
       message.source === undefined &&

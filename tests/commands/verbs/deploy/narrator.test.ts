@@ -259,3 +259,23 @@ test.each([
   narrator.finish(1, "");
   expect(printed).toBe(result);
 });
+
+describe("the error of a call that Pulumi has cut off", () => {
+  const cutOff = "grpc: the client connection is closing";
+  const failure = diagnostic("error", "access denied", urnOf(BUCKET));
+
+  test("does not follow the error that has ended the update", () => {
+    expect(narrate(failure, diagnostic("error", cutOff))).toBe("error: mine: access denied\n");
+  });
+
+  test("does not follow that error if it comes from stderr", () => {
+    const narrator = new Narrator(new Screen(), true);
+    narrator.onEvent(failure as EngineEvent);
+    narrator.finish(1, `error: ${cutOff}\n`);
+    expect(printed).toBe("error: mine: access denied\n");
+  });
+
+  test("is printed if it is the only error", () => {
+    expect(narrate(diagnostic("error", cutOff))).toBe(`error: ${cutOff}\n`);
+  });
+});
