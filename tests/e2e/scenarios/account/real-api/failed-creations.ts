@@ -1,4 +1,4 @@
-/** Steps that take one cluster through the failures of its creation. Each step follows the advice of `deploy`. */
+/** Steps that take a cluster through the failures of its creation. Each step follows the advice of `deploy`. */
 import * as assert from "node:assert/strict";
 
 import { ask, type Balancer } from "../../../clients/account-api";
@@ -10,7 +10,7 @@ import { configure, deployFails, follow, HOUR, inAccount, ONE_NODE, row } from "
 
 const KEY_ADVICE = /doctl compute ssh-key delete ([\da-f:]{47})/;
 
-export const FAILED_CREATIONS = { keyAndIp, droplets, balancer };
+export const FAILED_CREATIONS = { sshKey, reservedIp, droplets, balancer };
 
 /** Makes the next creation of this kind take effect, and answers it with a gateway's timeout. */
 function timeOutNextCreation(world: World, kind: string): Promise<void> {
@@ -33,34 +33,45 @@ function shortenWaitForDroplet(world: World, except = 0): Promise<void> {
   });
 }
 
-async function keyAndIp(world: World): Promise<void> {
+/** The cluster has no reserved IP, because Pulumi may stop at the key's error before or after it reserves the IP. */
+async function sshKey(world: World): Promise<void> {
+  await configure(world, { ...ONE_NODE, controlEndpoint: "firstManager" });
+  await world.lab.behave({ keyLagMs: HOUR });
+  const [, fingerprint] = KEY_ADVICE.exec(await deployFails(world)) ?? assert.fail("no advice");
+  await world.lab.behaveAsUsual();
+
+  // The user ignores the advice.
+  const second = await deployFails(world);
+  assert.match(second, /already in use/);
+  assert.equal(KEY_ADVICE.exec(second)?.[1], fingerprint);
+  await ask(world, "DELETE", `account/keys/${fingerprint}`);
+  row("a new SSH key is 404", "fails with advice", "`doctl compute ssh-key delete`, `deploy`", "nothing");
+  await world.destroy();
+}
+
+async function reservedIp(world: World): Promise<void> {
   await configure(world, ONE_NODE);
-  await world.lab.behave({ keyLagMs: HOUR, reservedIpLagMs: HOUR });
-  const first = await deployFails(world, 2);
-  assert.match(first, /may have reserved an IP[^]*orphans/);
+  await world.lab.behave({ reservedIpLagMs: HOUR });
+  assert.match(await deployFails(world), /may have reserved an IP[^]*orphans/);
   await world.lab.behaveAsUsual();
   const [lostIp = "none"] = await inAccount(world, "reserved IP");
   assert.ok((await command(world, "orphans")).includes(lostIp));
   await ask(world, "DELETE", `reserved_ips/${lostIp}`);
   row("a new reserved IP is 404 for over 10 s", "fails with advice", "delete the IP, `deploy`", "nothing");
 
-  // The user ignores the advice about the key, and the provider repeats the request for the IP.
+  // The provider repeats the request for the IP.
   await timeOutNextCreation(world, "reserved_ips");
-  const second = await deployFails(world);
-  assert.match(second, /already in use/);
-  const [, fingerprint] = KEY_ADVICE.exec(first) ?? [];
-  assert.equal(KEY_ADVICE.exec(second)?.[1], fingerprint);
-  await ask(world, "DELETE", `account/keys/${fingerprint}`);
-  row("a new SSH key is 404", "fails with advice", "`doctl compute ssh-key delete`, `deploy`", "nothing");
-
+  await command(world, "deploy --yes");
   const [spareIp = "none", usedIp = "none"] = await inAccount(world, "reserved IP");
   const orphans = await command(world, "orphans");
   assert.deepEqual([orphans.includes(spareIp), orphans.includes(usedIp)], [true, false]);
   await ask(world, "DELETE", `reserved_ips/${spareIp}`);
   row("504 after an IP was reserved", "creates the IP", "none", "a second IP, which `orphans` lists");
+  await world.destroy();
 }
 
 async function droplets(world: World): Promise<void> {
+  await configure(world, ONE_NODE);
   await world.lab.behave({ dropletsVanish: true });
   await shortenWaitForDroplet(world);
   const first = await deployFails(world);

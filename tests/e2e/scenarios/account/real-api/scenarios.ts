@@ -92,7 +92,7 @@ async function lagsTogether(world: World): Promise<void> {
   row("the release of the IP is refused", "`destroy` fails", "`destroy` again", "nothing");
 }
 
-/** One cluster meets each failure in turn, in the order in which its resources are created. */
+/** A cluster meets each failure in turn, in the order in which its resources are created. */
 async function afterFailedCreations(world: World): Promise<void> {
   needs("traefik");
   await world.selection.once(DOMAIN, () => ask(world, "POST", "domains", { name: DOMAIN }));

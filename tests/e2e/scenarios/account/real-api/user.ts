@@ -31,12 +31,12 @@ export async function configure(world: World, changes: Readonly<Record<string, u
   await writeFile(file, stringify({ ...settings, config: world.config(changes) }));
 }
 
-/** Runs `deploy --yes`, which must fail with this many errors. Prints the errors for a person to judge, and returns them. */
-export async function deployFails(world: World, count = 1): Promise<string> {
+/** Runs `deploy --yes`, which must fail with one error. Prints the error for a person to judge, and returns that error. */
+export async function deployFails(world: World): Promise<string> {
   const screen = await command(world, "deploy --yes", 1, { env: await world.lab.visitorEnvironment() });
   const errors = screen.slice(screen.search(/^error: /m));
   say(errors.replaceAll(/^/gm, "       "));
-  assert.equal(errors.match(/^error: /gm)?.length, count, screen);
+  assert.equal(errors.match(/^error: /gm)?.length, 1, screen);
   return errors;
 }
 
