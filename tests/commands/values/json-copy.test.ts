@@ -41,7 +41,7 @@ test.each([
 test.each([
   [PRINTED.slice(0, -1), LISTED, "JSON that is not valid"],
   ['{"KEY":"hunter2"}', LISTED, "entry 1 is not in the form"],
-  [PRINTED, { ...LISTED, ...MOUNTED }, "also mounted"],
+  [PRINTED, { ...LISTED, ...MOUNTED }, "a service mounts the file"],
 ])("%j with %j is refused without its values", (text, web, reason) => {
   const errors = JSON.stringify(withCopy(text, web).compose.errors);
   expect(errors).toContain(reason);
