@@ -153,8 +153,7 @@ export class Store {
     // A write in progress may lack the latest change. Wait for it to finish, and then write again if anything is unsaved.
     // All callers that were waiting share that second write.
     if (this.writing !== undefined) await this.writing;
-    if (!this.dirty) return;
-    this.writing ??= this.write().finally(() => (this.writing = undefined));
+    if (this.dirty) this.writing ??= this.write().finally(() => (this.writing = undefined));
     await this.writing;
   }
 
