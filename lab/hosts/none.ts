@@ -1,6 +1,4 @@
 /** A fake implementation of `Hosts` for testing the API. It boots nothing, and records every call. */
-import { setTimeout as sleep } from "node:timers/promises";
-
 import type {
   HostBalancer,
   HostFirewall,
@@ -42,9 +40,7 @@ export class NoHosts implements Hosts {
   public readonly calls: HostCall[] = [];
   /** A test sets this to make calls fail: if it returns an error, the call is rejected with it. */
   public failure: ((call: HostCall) => Error | undefined) | undefined;
-
-  /** @param delays - How long a boot and any other operation take, in milliseconds; 0 by default. */
-  public constructor(private readonly delays: { readonly bootMs?: number; readonly otherMs?: number } = {}) {}
+  private readonly held = new Map<HostCall["method"], Promise<void>>();
 
   public async prepare(publicNetwork: HostNetwork, report: (line: string) => void): Promise<void> {
     await this.record("prepare", publicNetwork.id);
@@ -148,11 +144,17 @@ export class NoHosts implements Hosts {
     return this.calls.filter(call => call.method === method).map(call => call.id);
   }
 
+  /** Runs `during`, and lets no call of the method finish until `during` has ended. */
+  public holding<Result>(method: HostCall["method"], during: () => Promise<Result>): Promise<Result> {
+    let release: () => void;
+    this.held.set(method, new Promise(resolve => (release = resolve)));
+    return during().finally(() => release());
+  }
+
   private async record(method: HostCall["method"], id: number | string): Promise<void> {
     const call = { method, id };
     this.calls.push(call);
-    const delay = method === "create" ? this.delays.bootMs : this.delays.otherMs;
-    if (delay !== undefined && delay > 0) await sleep(delay);
+    await this.held.get(method);
     const failure = this.failure?.(call);
     if (failure !== undefined) throw failure;
   }

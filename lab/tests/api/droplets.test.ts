@@ -1,4 +1,3 @@
-import { NoHosts } from "../../hosts/none";
 import {
   type ActionBody,
   type DropletBody,
@@ -56,12 +55,15 @@ describe("droplets", () => {
   });
 
   test("a droplet that is deleted while it boots leaves no host", async () => {
-    const lab = await Lab.start({ hosts: new NoHosts({ bootMs: 30 }) });
-    const { body } = await lab.post<Created>("/v2/droplets", dropletRequest());
-    await lab.delete(`/v2/droplets/${body.droplet.id}`);
+    const lab = await Lab.start();
+    const id = await lab.hosts.holding("create", async () => {
+      const { body } = await lab.post<Created>("/v2/droplets", dropletRequest());
+      await lab.delete(`/v2/droplets/${body.droplet.id}`);
+      return body.droplet.id;
+    });
     await lab.settled();
     expect(lab.hosts.hosts.size).toBe(0);
-    expect((await lab.get(`/v2/droplets/${body.droplet.id}`)).status).toBe(404);
+    expect((await lab.get(`/v2/droplets/${id}`)).status).toBe(404);
   });
 });
 

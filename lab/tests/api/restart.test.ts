@@ -100,14 +100,16 @@ test("a droplet whose host is gone, or off, is off, and can be deleted", async (
 });
 
 test("a create that a crash interrupted ends: active if the host runs, errored if not", async () => {
-  const hosts = new NoHosts({ bootMs: 200 });
+  const hosts = new NoHosts();
   const before = await Lab.start({ hosts, stateFile });
   const request = dropletRequest({ name: undefined, names: ["a", "b"] });
-  const created = await before.post<{ droplets: DropletBody[]; links: { actions: { id: number }[] } }>(
-    "/v2/droplets",
-    request,
-  );
-  const copy = crashCopy();
+  const { created, copy } = await hosts.holding("create", async () => {
+    const created = await before.post<{ droplets: DropletBody[]; links: { actions: { id: number }[] } }>(
+      "/v2/droplets",
+      request,
+    );
+    return { created, copy: crashCopy() };
+  });
   await before.settled();
   const [a, b] = created.body.droplets;
   hosts.hosts.delete(b?.id ?? 0);
@@ -122,11 +124,13 @@ test("a create that a crash interrupted ends: active if the host runs, errored i
 });
 
 test("a delete that a crash interrupted is finished after the restart", async () => {
-  const hosts = new NoHosts({ otherMs: 100 });
+  const hosts = new NoHosts();
   const before = await Lab.start({ hosts, stateFile });
   const { id } = await before.droplet();
-  await before.delete(`/v2/droplets/${id}`);
-  const after = await Lab.start({ hosts, stateFile: crashCopy() });
+  const after = await hosts.holding("remove", async () => {
+    await before.delete(`/v2/droplets/${id}`);
+    return Lab.start({ hosts, stateFile: crashCopy() });
+  });
   await after.settled();
   expect((await after.get(`/v2/droplets/${id}`)).status).toBe(404);
   expect(hosts.hosts.size).toBe(0);
@@ -146,6 +150,19 @@ test("changes that overlap a write are written", async () => {
   };
   await Promise.all(["a", "b", "c"].map(add));
   expect(new Store(stateFile).tags.all().map(tag => tag.name)).toEqual(["a", "b", "c"]);
+});
+
+test("callers that share a write all wait for that write", async () => {
+  const store = new Store(stateFile);
+  store.changed();
+  const first = store.flush();
+  store.changed();
+  const [second, third] = [store.flush(), store.flush()];
+  await first;
+  rmSync(stateFile);
+  await third;
+  expect(readdirSync(directory)).toEqual(["state.json"]);
+  await second;
 });
 
 test("finished actions are forgotten, oldest first, and running ones are not", async () => {

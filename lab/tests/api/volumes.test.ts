@@ -1,4 +1,5 @@
-import { NoHosts } from "../../hosts/none";
+import { setTimeout as sleep } from "node:timers/promises";
+
 import { dropletRequest, type ErrorBody, Lab, type VolumeBody } from "./helpers";
 
 interface Answered extends ErrorBody {
@@ -32,8 +33,10 @@ describe("volumes", () => {
   });
 
   test("a name is unique in a region, even if two volumes are created together", async () => {
-    const lab = await Lab.start({ hosts: new NoHosts({ otherMs: 20 }) });
+    const lab = await Lab.start();
+    const overlap = lab.hosts.holding("createVolume", () => sleep(20));
     const both = await Promise.all([create(lab), create(lab)]);
+    await overlap;
     expect(both.map(({ status }) => status).sort()).toEqual([201, 409]);
     expect(both.find(({ status }) => status === 409)?.body).toMatchObject({ id: "conflict" });
   });
