@@ -14,21 +14,24 @@ import { faulty } from "./under-load";
 
 const GROWN = { ...BASE, workers: workers(3) };
 
+/** A `cloudInit` with which a new host joins the swarm, but its join command does not end. Otherwise, `up` would name the node before the kill. */
+const HOLDS_JOIN = `#!/bin/sh
+install /dev/stdin /usr/local/bin/curl <<'END'
+#!/bin/sh
+case "$*" in */swarm/join) /usr/bin/curl "$@"; exec sleep 600 ;; *) exec /usr/bin/curl "$@" ;; esac
+END
+`;
+
 /** Scenarios in which `up` is killed at some moment, and the next one goes on. */
 export const KILLS: readonly Scenario[] = [
   faulty(
     "up killed when a host has just joined, and the host is then replaced: its node is removed, too",
     async world => {
-      await killedWhen(world, { ...BASE, workers: workers(4) }, said =>
-        said.includes("worker-3: joining through"),
+      await killedWhen(world, { ...BASE, workers: workers(4), cloudInit: HOLDS_JOIN }, async () =>
+        (await members(world)).some(
+          ({ labels, state }) => !labels["digitalocean-swarm.node"] && state === "ready",
+        ),
       );
-      await world.eventually(60, "the host to be in the swarm, as a node without a name", async () => {
-        const nameless = (await members(world)).filter(({ labels }) => !labels["digitalocean-swarm.node"]);
-        assert.deepEqual(
-          nameless.map(({ state }) => state),
-          ["ready"],
-        );
-      });
       await world.driver.cancel();
       const replaced = { ...BASE, workers: workers(4, { nodes: { "3": { revision: "r2" } } }) };
       const { log } = await world.up(replaced);
