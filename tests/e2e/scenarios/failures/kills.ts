@@ -27,11 +27,14 @@ export const KILLS: readonly Scenario[] = [
   faulty(
     "up killed when a host has just joined, and the host is then replaced: its node is removed, too",
     async world => {
+      const namelessStates = async () =>
+        (await members(world))
+          .filter(({ labels }) => !labels["digitalocean-swarm.node"])
+          .map(({ state }) => state);
       await killedWhen(world, { ...BASE, workers: workers(4), cloudInit: HOLDS_JOIN }, async () =>
-        (await members(world)).some(
-          ({ labels, state }) => !labels["digitalocean-swarm.node"] && state === "ready",
-        ),
+        (await namelessStates()).includes("ready"),
       );
+      assert.deepEqual(await namelessStates(), ["ready"]);
       await world.driver.cancel();
       const replaced = { ...BASE, workers: workers(4, { nodes: { "3": { revision: "r2" } } }) };
       const { log } = await world.up(replaced);
