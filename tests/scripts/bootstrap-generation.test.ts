@@ -25,7 +25,7 @@ describe("a later generation, on a host that is in no swarm", () => {
       ) as string,
     });
     expect(clusterIn(stdout)).toBe("born-cluster");
-    expect(host.read("membership")).toBe("2\n");
+    expect(host.read("state/membership")).toBe("2\n");
   });
 });
 
@@ -74,7 +74,7 @@ describe("a later generation, on a worker of a lost swarm", () => {
     const { code, stdout } = await bootstrap(host);
     expect({ code, cluster: clusterIn(stdout) }).toEqual({ code: 0, cluster: "born-cluster" });
     expect([host.read(STATE), steps(host)]).toEqual(["", NEW_SWARM]);
-    expect(host.read("membership")).toBe("2\n");
+    expect(host.read("state/membership")).toBe("2\n");
   });
 
   test("stays in it while another manager's port responds", async () => {
@@ -102,7 +102,7 @@ describe("a later generation, on a manager", () => {
     expect(host.calls().join("\n")).toMatch(
       /com\.docker\.stack\.namespace[^]*force-new-cluster[^]*restart docker/,
     );
-    expect(host.read("membership")).toBe("2\n");
+    expect(host.read("state/membership")).toBe("2\n");
   });
 
   test("that is cut off from the others stays as it is while they have a quorum", async () => {
@@ -131,7 +131,7 @@ describe("a later generation, on a manager", () => {
     host.engine.when(/^docker info/, times => times === 2 && host.is({ hasLeader: true }));
     const { code, stdout } = await bootstrap(host);
     expect({ code, cluster: clusterIn(stdout) }).toEqual({ code: 0, cluster: "the-cluster" });
-    expect([host.engine.changes, host.read("membership")]).toEqual([[], "2\n"]);
+    expect([host.engine.changes, host.read("state/membership")]).toEqual([[], "2\n"]);
   });
 
   test.each([
@@ -196,7 +196,7 @@ describe("a later generation, on a manager", () => {
     expect(code).not.toBe(0);
     expect(stdout).toBe("");
     expect(stderr).toMatch(/the logs are damaged/);
-    expect(host.read("membership")).toBe("");
+    expect(host.read("state/membership")).toBe("");
     const still = stranded();
     still.engine.when(/^GET \/swarm|^HEAD/, () => still.is({ hasLeader: false }));
     const outcome = await bootstrap(still, {}, 1);
@@ -224,6 +224,6 @@ describe("the first generation", () => {
     expect(await bootstrap(host, { GENERATION: 0, OTHERS: `manager-1 ${peer.address}` })).toMatchObject({
       code: 0,
     });
-    expect(host.read("membership")).toBe("0\n");
+    expect(host.read("state/membership")).toBe("0\n");
   });
 });

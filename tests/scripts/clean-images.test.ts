@@ -12,17 +12,17 @@ async function clean(
   answer: string | Error = "sha256:1",
   prepare: (host: FakeHost) => void = () => undefined,
 ) {
-  const host = new FakeHost().write("unused/id", "");
+  const host = new FakeHost().write("state/unused/id", "");
   const then = Date.now() / 1000 - days * 86_400;
-  utimesSync(host.path("unused/id"), then, then);
+  utimesSync(host.path("state/unused/id"), then, then);
   Object.assign(host.engine.objects, { images: [{ Id: "id", ...image }] }).registry["web@sha256:1"] = answer;
   prepare(host);
   const { code, stderr } = await host.run(
     "clean-images",
     { DAYS: 14 },
-    { env: { UNUSED: host.path("unused") } },
+    { env: { UNUSED: host.path("state/unused") } },
   );
-  return { code, stderr, removed: host.engine.changes, isMarked: existsSync(host.path("unused/id")) };
+  return { code, stderr, removed: host.engine.changes, isMarked: existsSync(host.path("state/unused/id")) };
 }
 
 test.each<[string, object, string | Error]>([
@@ -80,12 +80,12 @@ test.each<[string, string | Error, string[]]>([
   ["is removed if its registry has it", "sha256:1", ["remove images id"]],
   ["stays if its registry does not confirm it", DENIED, []],
 ])("an image that has lost its digest with its tag %s", async (_, answer, removed) => {
-  const host = new FakeHost().write("unused/id", "");
-  const run = () => host.run("clean-images", { DAYS: 14 }, { env: { UNUSED: host.path("unused") } });
+  const host = new FakeHost().write("state/unused/id", "");
+  const run = () => host.run("clean-images", { DAYS: 14 }, { env: { UNUSED: host.path("state/unused") } });
   Object.assign(host.engine.objects, { images: [{ Id: "id", ...PULLED }] }).registry["web@sha256:1"] = answer;
   await run();
   Object.assign(host.engine.objects, { images: [{ Id: "id", RepoTags: [], RepoDigests: [] }] });
-  utimesSync(host.path("unused/id"), 0, 0);
+  utimesSync(host.path("state/unused/id"), 0, 0);
   await run();
   expect(host.engine.changes).toEqual(removed);
 });

@@ -5,7 +5,7 @@ import { refuse } from "./helpers/engine-objects";
 import { FakeHost, SCRIPTS } from "./helpers/fake-host";
 import { JOIN } from "./helpers/join-input";
 
-const member = () => new FakeHost().is({ state: "active", nodeId: "me" }).write("membership", "0 \n");
+const member = () => new FakeHost().is({ state: "active", nodeId: "me" }).write("state/membership", "0 \n");
 
 /** Creates a volume with the folders that Docker gives it. */
 function addVolume(host: FakeHost, name: string, hasFiles: boolean, device = "", options = ""): void {
@@ -59,7 +59,7 @@ test("a join tells a path with files from an empty, a missing and an unreadable 
 
 test("a host that has never been a member does not search for paths", async () => {
   const host = member().write("full/file", "");
-  rmSync(host.path("membership"));
+  rmSync(host.path("state/membership"));
   expect(await reportOf(host, ["full", "nowhere"])).toEqual([]);
 });
 
@@ -67,14 +67,14 @@ test("an empty volume is found only if a task may have written to it", async () 
   const host = member();
   addVolume(host, "kept", false);
   expect(await reportOf(host)).toEqual(["empty kept", "found kept"]);
-  host.write("written", `shop_rows\n${"a".repeat(64)}\n\nshop_rows\n`);
+  host.write("state/written", `shop_rows\n${"a".repeat(64)}\n\nshop_rows\n`);
   expect(await reportOf(host)).toEqual(["written shop_rows", "empty kept"]);
-  host.write("written", "kept\n");
+  host.write("state/written", "kept\n");
   expect(await reportOf(host)).toEqual(["written kept", "empty kept", "found kept"]);
 });
 
 test("a volume that was created after the join is new, even if a task wrote to a volume of that name", async () => {
-  const host = member().write("written", "read\n");
+  const host = member().write("state/written", "read\n");
   addVolume(host, "old", true);
   markJoin(host);
   addVolume(host, "read", false);
@@ -105,7 +105,7 @@ test("a volume that binds a folder is judged by that folder", async () => {
 test("a join reports a manager's labelled data, also if its containers are gone", async () => {
   const host = member().write("full/file", "");
   for (const name of ["idle", "read"]) addVolume(host, name, false);
-  host.write("written", "other\n").write("recorded.old", `${host.path("full")}\nidle\n`);
+  host.write("state/written", "other\n").write("state/recorded.old", `${host.path("full")}\nidle\n`);
   expect((await reportOf(host)).filter(line => line.startsWith("found"))).toEqual([
     "found /full",
     "found idle",
@@ -114,7 +114,7 @@ test("a join reports a manager's labelled data, also if its containers are gone"
 
 test("a join reports the IDs of abandoned copies, and looks for the labelled paths", async () => {
   const host = member().write("my files/file", "");
-  host.write("abandoned", `${host.path("my files")}\nshop_rows\n`);
+  host.write("state/abandoned", `${host.path("my files")}\nshop_rows\n`);
   expect(await reportOf(host)).toEqual([
     "found /my files",
     "found abandoned:/my files",

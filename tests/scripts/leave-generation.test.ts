@@ -7,7 +7,7 @@ const LEFT = { code: 0, stdout: "", stderr: "web-0: left the swarm\n" };
 
 describe("if the control host is of a later generation, a node that leaves", () => {
   const later = (cluster?: string) =>
-    new FakeHost().manager(cluster).node("gone").write("membership", "1 again\n");
+    new FakeHost().manager(cluster).node("gone").write("state/membership", "1 again\n");
 
   test("needs a record if its swarm was given up for another", async () => {
     const host = later("another");
@@ -43,7 +43,7 @@ test.each<[string, string, number]>([
   ["an earlier generation", "1\n", 2],
 ])("another swarm is an error if the control host has noted %s", async (_, mark, GENERATION) => {
   const host = new FakeHost().manager("another").node("gone");
-  if (mark) host.write("membership", mark);
+  if (mark) host.write("state/membership", mark);
   const { code, stderr } = await host.run("leave", { ...VARIABLES, GENERATION });
   expect(code).toBe(1);
   expect(stderr).toMatch(/belongs to swarm another, not to the-cluster; nothing was changed/);

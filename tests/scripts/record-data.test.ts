@@ -148,7 +148,7 @@ describe.each([
   ["whose ID another host took in a restore", "the-cluster", "web-1"],
 ])("a member %s", (_, CLUSTER, NODE_ID) => {
   async function leave(host: FakeHost, droplet: string) {
-    await record(host.write("membership", "1 \n"), { FORMER: { [NODE_ID]: droplet } });
+    await record(host.write("state/membership", "1 \n"), { FORMER: { [NODE_ID]: droplet } });
     return host.run("leave", { CLUSTER, GENERATION: 0, NODE_ID, DRAIN_SECONDS: 1 });
   }
 

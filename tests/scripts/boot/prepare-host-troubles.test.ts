@@ -31,7 +31,7 @@ describe("a temporary error is waited out", () => {
     const trouble = "E: Could not get lock /var/lib/dpkg/lock-frontend";
     const host = stockHost().write("troubles/1", `${trouble}\n`).write("troubles/2", `${trouble}\n`);
     expect((await prepare(host, "any")).code).toBe(0);
-    expect(host.read("marker")).toBe("ok\n");
+    expect(host.read("state/marker")).toBe("ok\n");
     const wait = `adding Docker's package repository, waiting: ${trouble}`;
     expect(host.read("log").match(/adding Docker's package repository, waiting: .+/g)).toEqual([wait, wait]);
   });
@@ -45,7 +45,7 @@ describe("a temporary error is waited out", () => {
     const host = stockHost().write("troubles/1", "E: Could not get lock /var/lib/dpkg/lock-frontend\n");
     // bash counts on from the value of SECONDS in its environment.
     await prepare(host, "any", { BOOT_SECONDS: boot, SECONDS: String(elapsed) });
-    expect(host.read("marker")).toMatch(result);
+    expect(host.read("state/marker")).toMatch(result);
   });
 
   test.each([
@@ -60,7 +60,7 @@ describe("a temporary error is waited out", () => {
     );
     expect((await prepare(host, "any")).code === 0).toBe(passes);
     if (!passes)
-      expect(host.read("marker")).toMatch(/^while adding Docker's package repository: .*curl: \(\d+\)/);
+      expect(host.read("state/marker")).toMatch(/^while adding Docker's package repository: .*curl: \(\d+\)/);
   });
 
   test("and the current step is noted for the first Command", async () => {
@@ -69,14 +69,17 @@ describe("a temporary error is waited out", () => {
       "bin/curl",
       `#!/bin/bash\n[[ -e $FAKE/once ]] && exit\n: >$FAKE/once\necho "curl: (7) no"; exit 7\n`,
     );
-    host.write("bin/sleep", "#!/bin/bash\ncat $FAKE/progress >>$FAKE/seen\n");
-    host.write("bin/systemctl", "#!/bin/bash\n[[ $1 == is-active ]] || cat $FAKE/progress >>$FAKE/seen\n");
+    host.write("bin/sleep", "#!/bin/bash\ncat $FAKE/state/progress >>$FAKE/seen\n");
+    host.write(
+      "bin/systemctl",
+      "#!/bin/bash\n[[ $1 == is-active ]] || cat $FAKE/state/progress >>$FAKE/seen\n",
+    );
     expect((await prepare(host, "any")).code).toBe(0);
     expect(host.read("seen").split("\n").slice(0, 2)).toEqual([
       "adding Docker's package repository, waiting: curl: (7) no",
       "raising the containers' limit of open files",
     ]);
-    expect(host.read("progress")).toBe("");
+    expect(host.read("state/progress")).toBe("");
   });
 });
 
@@ -101,21 +104,21 @@ describe("a failure's reason is left in the marker", () => {
     const { code, stdout, stderr } = await prepare(host, wanted);
     expect(code).not.toBe(0);
     expect(stdout + stderr).toBe("");
-    expect(host.read("marker")).toMatch(reason);
-    expect(host.read("marker").trimEnd().split("\n")).toHaveLength(1);
+    expect(host.read("state/marker")).toMatch(reason);
+    expect(host.read("state/marker").trimEnd().split("\n")).toHaveLength(1);
     expect(calls(host)).not.toContain("systemctl start docker.service");
   });
 
   test("a repository that has no engine for this release at all", async () => {
     const host = stockHost().write("out-apt-cache", "");
     expect((await prepare(host, "28.5.1")).code).not.toBe(0);
-    expect(host.read("marker")).toMatch(/has no docker-ce 28\.5\.1 for ubuntu noble; it has none/);
+    expect(host.read("state/marker")).toMatch(/has no docker-ce 28\.5\.1 for ubuntu noble; it has none/);
   });
 
   test("it replaces an earlier outcome", async () => {
-    const host = stockHost().write("marker", "ok\n").write("fail-apt-get", "no\n");
+    const host = stockHost().write("state/marker", "ok\n").write("fail-apt-get", "no\n");
     await prepare(host, "any");
-    expect(host.read("marker")).toMatch(/^while /);
+    expect(host.read("state/marker")).toMatch(/^while /);
   });
 });
 

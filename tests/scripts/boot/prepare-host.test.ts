@@ -29,7 +29,7 @@ describe("an engine that is there", () => {
   ])("fits %s when it is %s: nothing is installed", async (wanted, version) => {
     const host = withEngine(stockHost(), version);
     expect(await prepare(host, wanted)).toMatchObject({ code: 0, stdout: "" });
-    expect(host.read("marker")).toBe("ok\n");
+    expect(host.read("state/marker")).toBe("ok\n");
     expect(calls(host)).toEqual(START);
   });
 
@@ -44,7 +44,7 @@ describe("an engine that is there", () => {
     const host = withEngine(stockHost(), "28.5.10");
     expect((await prepare(host, "28.5.1")).code).toBe(0);
     expect(calls(host)).toEqual([...REPOSITORY, "apt update", pinned("28.5.1"), HOLD, ...START, RESTART]);
-    expect(host.read("marker")).toBe("ok\n");
+    expect(host.read("state/marker")).toBe("ok\n");
   });
 
   test("is unheld in apt before it is replaced, and other held packages stay held", async () => {
@@ -56,7 +56,7 @@ describe("an engine that is there", () => {
   test("and was started three times within a minute is started once more", async () => {
     const host = withEngine(stockHost(), "27.0.0").write("starts", "xxx");
     await prepare(host, "28.5.1");
-    expect(host.read("marker")).toBe("ok\n");
+    expect(host.read("state/marker")).toBe("ok\n");
   });
 
   test("and is not from a package fails the preparation if it hides the installed one", async () => {
@@ -64,7 +64,7 @@ describe("an engine that is there", () => {
     // It comes before /usr/bin on the PATH, so that an installation does not change it.
     host.write("bin/apt-get", "#!/bin/bash\nexit 0\n");
     expect((await prepare(host, "28.5.1")).code).not.toBe(0);
-    expect(host.read("marker")).toMatch(
+    expect(host.read("state/marker")).toMatch(
       /^while looking at the Docker engine: .*bin\/dockerd is 27.0.0, though 28.5.1 was installed: remove that other dockerd from the image/,
     );
   });
@@ -118,13 +118,16 @@ describe("a program of the user's", () => {
 
   test("runs before everything else, and only root can read its output", async () => {
     const host = stockHost();
-    const { code, stdout, stderr } = await extra(host, "cat $FAKE/calls; cat $FAKE/progress; echo said");
+    const { code, stdout, stderr } = await extra(
+      host,
+      "cat $FAKE/calls; cat $FAKE/state/progress; echo said",
+    );
     expect([code, stdout, stderr]).toEqual([0, "", ""]);
     expect(host.read("log")).toMatch(
       /running the commands of `cloudInit`\n(cat: .*calls.*\n)?running the commands of `cloudInit`\nsaid\n/,
     );
     expect(statSync(path.join(host.directory, "log")).mode & 0o777).toBe(0o600);
-    expect(host.read("marker")).toBe("ok\n");
+    expect(host.read("state/marker")).toBe("ok\n");
   });
 
   test("runs until it has succeeded once, even if it reboots the host", async () => {
@@ -132,16 +135,16 @@ describe("a program of the user's", () => {
     const reboots = "echo ran >>$FAKE/ran; kill -TERM $PPID; echo over >>$FAKE/ran";
     expect((await extra(host, reboots)).code).not.toBe(0);
     // The rest of the preparation waits for the next boot.
-    expect([host.read("ran"), host.read("marker"), calls(host)]).toEqual(["ran\nover\n", "", []]);
+    expect([host.read("ran"), host.read("state/marker"), calls(host)]).toEqual(["ran\nover\n", "", []]);
     expect((await extra(host, reboots)).code).toBe(0);
-    expect([host.read("ran"), host.read("marker")]).toEqual(["ran\nover\n", "ok\n"]);
+    expect([host.read("ran"), host.read("state/marker")]).toEqual(["ran\nover\n", "ok\n"]);
   });
 
   test("is named as the reason if it fails, but its output, which may be secret, stays on the host", async () => {
     const host = stockHost();
     const { code } = await extra(host, "echo SECRET; exit 7");
     expect(code).not.toBe(0);
-    expect(host.read("marker")).toBe(
+    expect(host.read("state/marker")).toBe(
       `while running the commands of \`cloudInit\`: they ended with status 7. Their output is in ${host.directory}/log on the host\n`,
     );
     expect(calls(host)).toEqual([]);
@@ -171,14 +174,14 @@ describe("a part of cloud-init that failed", () => {
       "E: Unable to locate package htpo\nRan it but it failed!\n",
     );
     expect((await prepare(host, "any")).code).not.toBe(0);
-    expect(host.read("marker")).toBe(`${why}: E: Unable to locate package htpo\n`);
+    expect(host.read("state/marker")).toBe(`${why}: E: Unable to locate package htpo\n`);
     host.write("fail-cloud-init", "Ran it but it failed!\n");
     host.write(
       "cloud-init.log",
       "Traceback:\nOSError: Unknown user: x\n2026-12-23 [WARNING]: Ran it but it failed!\n",
     );
     expect((await prepare(host, "any")).code).not.toBe(0);
-    expect(host.read("marker")).toBe(`${why}: OSError: Unknown user: x\n`);
+    expect(host.read("state/marker")).toBe(`${why}: OSError: Unknown user: x\n`);
   });
 });
 
@@ -214,7 +217,7 @@ describe("daemon.json", () => {
   test("that cannot be parsed is named as the reason of the failure", async () => {
     const host = withEngine(stockHost(), "27.0.0").write(file, "{");
     expect((await prepare(host, "any")).code).not.toBe(0);
-    expect(host.read("marker")).toMatch(
+    expect(host.read("state/marker")).toMatch(
       /^while writing the Docker engine's daemon\.json: .*daemon\.json in the droplet's image is not valid JSON/,
     );
     expect(host.read(file)).toBe("{");
@@ -230,7 +233,9 @@ describe("daemon.json", () => {
     const reason = "unable to configure the Docker daemon with file /etc/docker/daemon.json: no option: x";
     host.write("out-journalctl", `Starting\n${reason}\nFailed to start docker.service.\n`);
     expect((await prepare(host, "any")).code).not.toBe(0);
-    expect(host.read("marker")).toBe(`while starting the Docker engine: it does not start: ${reason}\n`);
+    expect(host.read("state/marker")).toBe(
+      `while starting the Docker engine: it does not start: ${reason}\n`,
+    );
   });
 });
 
@@ -258,7 +263,7 @@ describe("the engine is installed on a host that already has Docker's repository
     host.write("etc/apt/sources.list", line(OTHER) + list);
     host.write("etc/apt/sources.list.d/own.sources", `${sources}\n${paragraph(OTHER)}`);
     await prepare(host, "any");
-    expect(host.read("marker")).toBe("ok\n");
+    expect(host.read("state/marker")).toBe("ok\n");
     expect(host.read("etc/apt/sources.list.d/docker.list")).toContain(REPOSITORY);
     // The other repositories stay.
     expect(host.read("etc/apt/sources.list")).toBe(line(OTHER));
@@ -276,7 +281,7 @@ describe("a stock host gets", () => {
   test("a version before 23.0, whose package version has another form", async () => {
     const host = stockHost();
     await prepare(host, "20.10.24");
-    expect(host.read("marker")).toBe("ok\n");
+    expect(host.read("state/marker")).toBe("ok\n");
   });
 
   test.each(["28.5.1", "distribution"])(

@@ -65,7 +65,12 @@ afterEach(() => {
   for (const host of hosts.splice(0)) host.remove();
 });
 
-/** A host with only these tools and fakes. It is removed after each test. */
+/**
+ * A host with only these tools and fakes. It is removed after each test.
+ *
+ * Like a user's own host, it starts without this package's folders: `state` stands for /var/lib/digitalocean-swarm, and
+ * `etc` for /etc/digitalocean-swarm. A script must create the folders that it writes to.
+ */
 export class FakeHost {
   public readonly directory = mkdtempSync(path.join(tmpdir(), "fake-host-"));
   public readonly bin = path.join(this.directory, "bin");
@@ -225,14 +230,14 @@ export class FakeHost {
       HOME: this.directory,
       FAKE: this.directory,
       DOCKER_SOCKET: this.path("socket"),
-      MARKER: this.path("marker"),
-      PROGRESS: this.path("progress"),
-      MEMBERSHIP: this.path("membership"),
+      MARKER: this.path("state/marker"),
+      PROGRESS: this.path("state/progress"),
+      MEMBERSHIP: this.path("state/membership"),
       DAEMON_JSON: this.path("daemon-root.json"),
-      WRITTEN: this.path("written"),
-      RECORDED: this.path("recorded"),
-      ABANDONED_LIST: this.path("abandoned"),
-      INITIALISING: this.path("initialising"),
+      WRITTEN: this.path("state/written"),
+      RECORDED: this.path("state/recorded"),
+      ABANDONED_LIST: this.path("state/abandoned"),
+      INITIALISING: this.path("state/initialising"),
       FSTAB: this.path("fstab"),
       CLOUD: this.path("cloud"),
       TIMER_INPUTS: this.path("etc"),

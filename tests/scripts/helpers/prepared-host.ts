@@ -66,7 +66,7 @@ export function prepare(host: FakeHost, version: string, env: Record<string, str
     PAUSE: "0",
     DAEMON: path.join(host.directory, "wanted.json"),
     SBIN: host.directory,
-    RESTART: path.join(host.directory, "restart"),
+    RESTART: path.join(host.directory, "state/restart"),
     RESULT: path.join(host.directory, "result.json"),
     CLOUD_LOG: path.join(host.directory, "cloud-init.log"),
     EXTRA_RAN: path.join(host.directory, "extra-ran"),

@@ -12,14 +12,14 @@ function manager(silent: string, host = broken("irreparable WAL error: walpb: cr
 
 test("the only manager does not take its own open port for another swarm", async () => {
   const [own, endpoint] = [await listen(), await listen()];
-  const host = manager(endpoint.address).write("recorded", "/srv\n");
+  const host = manager(endpoint.address).write("state/recorded", "/srv\n");
   host.engine.when(/^docker info/, () => {
     if (host.calls().includes("systemctl stop docker.service")) void endpoint.close();
   });
   const outcome = await bootstrap(host, { ADVERTISE: own.address, OTHERS: `- ${endpoint.address}` });
   expect(outcome).toMatchObject({ code: 0 });
   expect(clusterIn(outcome.stdout)).toBe("born-cluster");
-  expect(host.read("recorded.old")).toBe("/srv\n");
+  expect(host.read("state/recorded.old")).toBe("/srv\n");
   // Files outside volumes are saved first, because Docker may delete its containers when it stops.
   expect(host.calls().join("\n")).toMatch(/label=com\.docker\.stack\.namespace[^]*systemctl stop docker/);
 });

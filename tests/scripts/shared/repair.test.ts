@@ -81,7 +81,7 @@ describe("a working member is not touched", () => {
     const host = hostWith(engine);
     expect(await repair(host, facts)).toEqual({ code: 0, stdout: joinedAs("me"), stderr: "" });
     expectUntouched(host);
-    expect(host.read("membership")).toBe("0 again\n");
+    expect(host.read("state/membership")).toBe("0 again\n");
   });
 
   test("a worker that was still starting when the managers listed it as down", async () => {
@@ -277,9 +277,9 @@ describe("a node that has not shown that it can return keeps its state", () => {
 });
 
 test("a host that was in another swarm responds to the port checks of this swarm", async () => {
-  const host = new FakeHost().install("ps").write("membership", "0 again\n");
+  const host = new FakeHost().install("ps").write("state/membership", "0 again\n");
   expect((await repair(host, { LISTED: "nothing" })).code).toBe(0);
-  expect(host.read("port-checks")).toMatch(/the-cluster\nPORT=4789$/m);
+  expect(host.read("state/port-checks")).toMatch(/the-cluster\nPORT=4789$/m);
   expect(host.calls()).toContain("systemctl restart digitalocean-swarm-ports.service");
   expect(restartsOf(host)).toBe(0);
 });

@@ -14,7 +14,7 @@ function ours(marker = ""): FakeHost {
     .install("nft")
     .write("cloud/user-data.txt", OURS)
     .write("cloud/boot-finished", "")
-    .write("marker", marker);
+    .write("state/marker", marker);
 }
 const join = (host: FakeHost) => host.run("join", JOIN);
 /** Returns the answer that `status` gets. */
@@ -38,7 +38,7 @@ describe("a host is whole", () => {
 
 describe("a host is not whole", () => {
   test("if its first boot was interrupted, though cloud-init has finished: its preparation continues", async () => {
-    const host = ours().write("progress", "installing the Docker engine (any)");
+    const host = ours().write("state/progress", "installing the Docker engine (any)");
     expect(await lacking(host)).toBe(
       "has not finished its first boot: its last step was installing the Docker engine (any)\n",
     );
@@ -57,7 +57,7 @@ describe("a host is not whole", () => {
     expect(host.calls()).not.toContain(START);
     expect((await join(host)).stderr).toMatch(/did not finish in time/);
     expect(host.calls()).toContain(START);
-    expect(existsSync(host.path("marker"))).toBe(false);
+    expect(existsSync(host.path("state/marker"))).toBe(false);
   });
 
   test("if nothing keeps its containers from the swarm's ports: the guard is started", async () => {
