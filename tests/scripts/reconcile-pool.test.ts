@@ -34,7 +34,7 @@ describe("managers", () => {
     const { code, stderr } = await host.run("reconcile-pool", variables("manager", one));
     expect(code).toBe(0);
     expect(stderr).toMatch(
-      /warning: the removed manager at 10.0.0.9:2377 still counts toward the quorum. Run `systemctl restart docker` on the leader/,
+      /warning: the removed manager at 10.0.0.9:2377 still counts toward the quorum. Run `digitalocean-swarm status`/,
     );
     const asked = host.engine.count(/^GET \/info/);
     host.engine.when(/^GET \/info/, () => {

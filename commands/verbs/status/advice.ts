@@ -7,21 +7,19 @@ export interface Finding extends Problem {
   readonly kind?: string;
   /** The node whose running Docker engine the advice restarts. See `withSafeRestarts` in quorum.ts. */
   readonly restarts?: string;
+  /** The beginning of that advice, which restarts nothing, and so remains if the restart is withheld. */
+  readonly harmlessStep?: string;
   /** Whether the advice is a reconcile. */
   readonly reconciles?: boolean;
 }
 
-export type Advice = Pick<Finding, "todo" | "restarts" | "reconciles">;
+export type Advice = Pick<Finding, "todo" | "restarts" | "harmlessStep" | "reconciles">;
 
 const RECONCILE = "Set `swarm.reconcile` to another value and deploy";
 export const QUORUM_PROCEDURE = '"The quorum is lost" in docs/recovery.md';
 export const STATUS_AGAIN = "run `digitalocean-swarm status` again";
 export const WAIT = `Wait a minute, and ${STATUS_AGAIN}`;
 export const UNLOCK = "`digitalocean-swarm unlock`";
-export const CONSOLE = "the droplet's Recovery Console in DigitalOcean's control panel";
-/** Follows the advice to restart a manager, if `status` could not check the quorum. */
-export const CHECK_BEFORE_RESTART =
-  "Before you restart a manager, run `docker node ls` in a manager's Recovery Console. Go on only if the swarm has no leader, or if all other managers are reachable";
 /** systemd refuses to start a unit that has failed too often. */
 export const START_DOCKER = "systemctl reset-failed; systemctl restart docker";
 
@@ -32,11 +30,24 @@ export const reconcile = (effect: string): Advice => ({ todo: `${RECONCILE}, ${e
 export const onNode = (name: string, command: string): string =>
   `\`digitalocean-swarm ssh ${name} ${quote(command)}\``;
 
-/** Returns the advice to restart an engine that runs. */
-export const restartDocker = (name: string): Advice => ({
-  todo: `Restart Docker, which also restarts that node's containers: ${onNode(name, START_DOCKER)}`,
+/**
+ * Returns advice that restarts a node's droplet or its running engine. Only `status` can check the quorum at the moment of
+ * its advice, so alerts and deployments lead to `status` instead of advising a restart.
+ * @param harmlessStep - What the user should try first.
+ */
+export const restarting = (name: string, step: string, harmlessStep?: string): Advice => ({
+  todo: harmlessStep ? `${harmlessStep}. ${step}` : step,
   restarts: name,
+  harmlessStep,
 });
+
+/** Returns the advice to restart an engine that runs. @param harmlessStep - What the user should try first. */
+export const restartDocker = (name: string, harmlessStep?: string): Advice =>
+  restarting(
+    name,
+    `${harmlessStep ? "If the problem remains, restart" : "Restart"} Docker, which also restarts that node's containers: ${onNode(name, START_DOCKER)}`,
+    harmlessStep,
+  );
 
 /** Returns the advice for a problem that cannot be fixed until the problems of other subjects are fixed. */
 export const fixFirst = (subjects: readonly string[]): string =>

@@ -2,7 +2,7 @@
 import type { UrlStatus } from "../../../components/network/url-check";
 import { listingOf } from "../../inspect/membership";
 import type { SwarmProblem, SwarmView } from "../../inspect/swarm";
-import type { Finding } from "./advice";
+import { type Finding, restartDocker } from "./advice";
 import type { Evidence } from "./evidence";
 
 const GATEWAY_TIMEOUT = 504;
@@ -22,7 +22,13 @@ export function overlayProblems(
     nodes.every(({ name }) => name === subject || hasCause(name));
   return (swarm?.overlay?.problems ?? [])
     .filter(({ about, nodeId }) => (nodeId ? !hasCause(about) : !haveAllOthersFailed(about)))
-    .map(({ about, what, todo }) => ({ kind: "overlay", about, what, todo, restarts: about }));
+    .map(({ about, what, todo }) => ({
+      kind: "overlay",
+      about,
+      what,
+      // A restart rebuilds the networks. The subject may also be an address that belongs to no known node.
+      ...(nodes.some(({ name }) => name === about) ? restartDocker(about, todo) : { todo }),
+    }));
 }
 
 /** Leaves out the URLs whose service the proxy does not reach, if `problems` has a failure of the overlay networks. */

@@ -40,7 +40,10 @@ export function diagnoseCluster(
   const leftovers = leftoverProblems(evidence);
   const accountNotes = account.notes ?? [];
   if (unreachable)
-    return { problems: [...account.findings, ...unreachable, ...leftovers], notes: accountNotes };
+    return {
+      problems: [...withSafeRestarts([...account.findings, ...unreachable], evidence), ...leftovers],
+      notes: accountNotes,
+    };
 
   // Find the one problem of each failed node first. Its symptoms need no report.
   const { swarm } = evidence;
@@ -174,7 +177,11 @@ function checkedProblems(evidence: Evidence, swarm: SwarmView, failures: readonl
     // Only a new leader drops a removed manager from the Raft group.
     ...swarm.violations
       .filter(({ rule }) => rule === "quorum")
-      .map(({ about, what, todo }) => ({ about, what, ...(leader ? restartDocker(leader) : { todo }) })),
+      .map(({ about, what }) => ({
+        about,
+        what,
+        ...(leader ? restartDocker(leader) : { todo: fixFirst(["the managers"]) }),
+      })),
     ...failedCheckProblems(
       swarm.violations.filter(({ rule }) => rule !== "quorum"),
       inspection,

@@ -1,8 +1,17 @@
 /** Finds the problems of a host itself: its logins, disks, firewall rules, provisioning, memory and certificate. */
+import { quote } from "../../../components/common/quote";
 import { hasLessFreeThan, percentUsed } from "../../inspect/facts";
 import type { HostView } from "../../inspect/host";
 import type { Failure } from "../../inspect/swarm";
-import { CONSOLE, type Finding, onNode, reconcile, restartDocker, STATUS_AGAIN } from "./advice";
+import {
+  type Advice,
+  type Finding,
+  onNode,
+  reconcile,
+  restartDocker,
+  restarting,
+  STATUS_AGAIN,
+} from "./advice";
 import type { Evidence } from "./evidence";
 
 /**
@@ -14,8 +23,19 @@ const MIN_FRACTION = { memory: 0.05, certificate: 0.1 } as const;
 /** A failure that proves that a host is up. */
 interface Refusal {
   readonly matches: (failure: Failure) => boolean;
-  readonly todo: (name: string) => string;
+  readonly advice: (name: string) => Advice;
 }
+
+/**
+ * Returns advice that needs the Recovery Console. The console asks for the root password, which a node gets only with a
+ * reboot.
+ */
+const inConsole = (name: string, opening: string, step: string, harmlessStep?: string): Advice =>
+  restarting(
+    name,
+    `${opening} the Recovery Console of ${name} in DigitalOcean's control panel, and ${step}. The console needs a root password, and "Reset root password" reboots that droplet`,
+    harmlessStep,
+  );
 
 /** Matches a text of `ssh`, or of the host's login. */
 const says = (pattern: RegExp) => (failure: Failure) => pattern.test(failure.error);
@@ -24,30 +44,46 @@ const says = (pattern: RegExp) => (failure: Failure) => pattern.test(failure.err
 const REFUSALS: readonly Refusal[] = [
   {
     matches: says(/password change required|password (has|is) expired/i),
-    todo: name =>
-      `Log in with \`digitalocean-swarm ssh ${name}\`, and change the password. After "Reset root password", the current password is in DigitalOcean's email`,
+    advice: name => ({
+      todo: `Log in with \`digitalocean-swarm ssh ${name}\`, and change the password. After "Reset root password", the current password is in DigitalOcean's email`,
+    }),
   },
   {
     matches: ({ kind }) => kind === "commandRefused",
-    todo: name =>
-      `Log in with \`digitalocean-swarm ssh ${name}\`, and fix that error. If you get no shell, use ${CONSOLE}`,
+    advice: name =>
+      inConsole(
+        name,
+        "If you get no shell, open",
+        "fix the error there",
+        `Log in with \`digitalocean-swarm ssh ${name}\`, and fix that error`,
+      ),
   },
   {
     matches: says(/Permission denied|Too many authentication failures/),
-    todo: () =>
-      `Open ${CONSOLE}, and check that \`~/.ssh/authorized_keys\` of the SSH user still has the cluster's key. \`journalctl -u ssh\` there shows why the login was refused`,
+    advice: name =>
+      inConsole(
+        name,
+        "Open",
+        "check that `~/.ssh/authorized_keys` of the SSH user still has the cluster's key. `journalctl -u ssh` there shows why the login was refused",
+      ),
   },
   {
     matches: says(/Host key verification failed/),
-    todo: () =>
-      'Another SSH server answers at its address. If a service publishes the SSH port, see "SSH leads into a container" in docs/troubleshooting.md. If the droplet was rebuilt, replace the node',
+    advice: () => ({
+      todo: 'Another SSH server answers at its address. If a service publishes the SSH port, see "SSH leads into a container" in docs/troubleshooting.md. If the droplet was rebuilt, replace the node',
+    }),
   },
   {
     matches: says(
       /^ssh: connect to host .*Connection refused|Connection (closed|reset) by (?!UNKNOWN)\S+ port/,
     ),
-    todo: () =>
-      `If the droplet has just started, wait a minute. Otherwise open ${CONSOLE}, and run \`systemctl restart ssh\`. \`journalctl -u ssh\` there shows the errors of sshd`,
+    advice: name =>
+      inConsole(
+        name,
+        "Otherwise open",
+        "run `systemctl restart ssh`. `journalctl -u ssh` there shows the errors of sshd",
+        "If the droplet has just started, wait a minute",
+      ),
   },
 ];
 
@@ -55,15 +91,32 @@ const REFUSALS: readonly Refusal[] = [
 export const refusalOf = (failure: Failure | undefined): Refusal | undefined =>
   failure && REFUSALS.find(refusal => refusal.matches(failure));
 
-/** Returns the problems of a host's disks and backups. */
-export function diskProblems(name: string, { problems, fullDisk, engine }: HostView): Finding[] {
-  // The advice for a disk on which Docker cannot run restarts Docker, and a block volume is mounted by a reboot.
-  const isDockerStuck = fullDisk === "space" && engine?.Swarm?.LocalNodeState !== "active";
-  return problems.map(problem =>
-    problem.kind === "mount" || (problem.kind === "space" && isDockerStuck)
-      ? { ...problem, restarts: name }
-      : problem,
-  );
+/** Returns the problems of a host's disks and backups. The host's script leaves the advice that restarts to `status`. */
+export function diskProblems(name: string, { problems, dataRoot = "/var/lib/docker" }: HostView): Finding[] {
+  return problems.map(problem => {
+    if (problem.kind === "mount")
+      return {
+        ...problem,
+        ...restarting(
+          name,
+          `Then reboot the droplet of ${name}. Docker starts after the volume is mounted`,
+          "Attach the volume if it was detached",
+        ),
+      };
+    if (problem.kind !== "stuck") return problem;
+
+    // components/scripts/shared/reserve.py creates the reserve file.
+    const reserve = quote(`${dataRoot}/digitalocean-swarm-reserve`);
+    const free = `rm -f ${reserve}; apt-get clean; journalctl --vacuum-size=50M`;
+    return {
+      ...problem,
+      kind: "space",
+      ...restarting(
+        name,
+        `This deletes a reserve file and old system logs, and starts Docker: ${onNode(name, `${free}; systemctl reset-failed; systemctl restart containerd docker`)}. Then ${STATUS_AGAIN}`,
+      ),
+    };
+  });
 }
 
 /** Returns the problems with a host's firewall rules, provisioning, tunnel, memory and certificate. */
@@ -131,7 +184,9 @@ function lostRulesProblem(
   return {
     about: name,
     what: `${lost}, so its containers may neither reach the internet nor be reached on published ports`,
-    todo: `Docker restores its settings when it restarts, which also restarts that node's containers: ${onNode(name, `systemctl restart ${units}`)}`,
-    restarts: name,
+    ...restarting(
+      name,
+      `Docker restores its settings when it restarts, which also restarts that node's containers: ${onNode(name, `systemctl restart ${units}`)}`,
+    ),
   };
 }

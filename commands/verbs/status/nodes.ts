@@ -72,7 +72,7 @@ function uninspectedHostProblem(evidence: Evidence, node: NodeOutput, failure: F
   if (refusal)
     return {
       what: `${name} is up, but cannot be used over SSH (${error.replace(/\.$/, "")})`,
-      todo: refusal.todo(name),
+      ...refusal.advice(name),
     };
   if (failure.kind === "tooSlow")
     return {

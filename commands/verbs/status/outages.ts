@@ -1,7 +1,6 @@
 /** Explains why no host responds to SSH. */
 import { ALLOW_ACCESS } from "../../../components/common/advice";
-import type { Problem } from "../../../components/common/problem";
-import { CHECK_BEFORE_RESTART } from "./advice";
+import { type Finding, restarting, STATUS_AGAIN } from "./advice";
 import type { Evidence } from "./evidence";
 import { refusalOf } from "./hosts";
 
@@ -9,7 +8,7 @@ import { refusalOf } from "./hosts";
  * Reports that no host responds to SSH. Returns an empty list if the account's problems already explain the
  * outage. Returns `undefined` if a host responds, or if the hosts fail for different reasons.
  */
-export function sshOutageProblems({ inspection, account, managers }: Evidence): Problem[] | undefined {
+export function sshOutageProblems({ inspection, account }: Evidence): Finding[] | undefined {
   const { hosts } = inspection;
   const { findings, running, blocked } = account;
   const errors = [...hosts].flatMap(([name, host]) =>
@@ -29,8 +28,10 @@ export function sshOutageProblems({ inspection, account, managers }: Evidence): 
     const firstStep = first.error.includes("Connection refused")
       ? "Check that this machine's network allows SSH. "
       : "";
-    const todo = `${firstStep}${refusal.todo(first.name)}. Then do the same for the other nodes`;
-    return [{ about: "swarm", what, todo }];
+    const advice = refusal.advice(first.name);
+    const next = advice.restarts ? `${STATUS_AGAIN}, which says how to go on with` : "do the same for";
+    const todo = `${firstStep}${advice.todo}. Then ${next} the other nodes`;
+    return [{ about: "swarm", what, ...advice, todo }];
   }
 
   return [
@@ -38,7 +39,11 @@ export function sshOutageProblems({ inspection, account, managers }: Evidence): 
       ? {
           about: "swarm",
           what: `${what}, although DigitalOcean reports that droplet as running`,
-          todo: `${ALLOW_ACCESS}. Otherwise reboot the droplet; see docs/recovery.md${managers.length > 1 ? `. ${CHECK_BEFORE_RESTART}` : ""}`,
+          ...restarting(
+            first.name,
+            `Otherwise reboot the droplet of ${first.name}; see docs/recovery.md`,
+            ALLOW_ACCESS,
+          ),
         }
       : {
           about: "swarm",

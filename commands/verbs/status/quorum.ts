@@ -1,15 +1,7 @@
 /** Explains a swarm that no manager can report on, and keeps any advice from costing the quorum. */
 import { REVERT_FIRST } from "../../../components/common/rollback";
 import { hasLeader, isStarting, runsAsManager } from "../../inspect/membership";
-import {
-  CHECK_BEFORE_RESTART,
-  type Finding,
-  fixFirst,
-  QUORUM_PROCEDURE,
-  STATUS_AGAIN,
-  UNLOCK,
-  WAIT,
-} from "./advice";
+import { type Finding, fixFirst, QUORUM_PROCEDURE, STATUS_AGAIN, UNLOCK, WAIT } from "./advice";
 import { damageOf } from "./engine-errors";
 import type { Evidence } from "./evidence";
 
@@ -17,6 +9,9 @@ const FIX_MANAGERS =
   "More than half of the managers must run, and reach each other: fix the problems reported for the managers";
 const NEW_SWARM =
   "The deployment keeps the volumes and any damaged files. If no manager's state is intact, the deployment forms a new swarm, which lacks any services that you deployed by hand; see docs/recovery.md";
+/** The check must restart nothing, so it cannot use the Recovery Console. */
+const CHECK_BEFORE_RESTART =
+  "No manager has reported whether the quorum can spare that manager. So before you restart it, check in DigitalOcean's control panel that the droplets of all other managers are on, and that their graphs show activity. Restart no other manager until `digitalocean-swarm status` advises that";
 
 /**
  * Returns whether the managers show that none of them has a leader. The managers that were not inspected can have a leader
@@ -106,12 +101,14 @@ export function withSafeRestarts(findings: readonly Finding[], evidence: Evidenc
   let restarted: string | undefined;
 
   return findings.map(finding => {
-    const { restarts: name } = finding;
+    const { restarts: name, harmlessStep } = finding;
     if (name === undefined || !mayVote(evidence, name)) return finding;
 
     const blockers = restarted && restarted !== name ? [restarted] : managersToFixBefore(evidence, name);
-    if (blockers.length > 0)
-      return { ...finding, todo: `A restart of ${name} could now cost the quorum. ${fixFirst(blockers)}` };
+    if (blockers.length > 0) {
+      const withheld = `A restart of ${name} could now cost the quorum. ${fixFirst(blockers)}`;
+      return { ...finding, todo: harmlessStep ? `${harmlessStep}. ${withheld}` : withheld };
+    }
 
     restarted = name;
     return { ...finding, todo: [finding.todo, ...restartWarning(evidence)].join(". ") };
@@ -131,7 +128,7 @@ function mayVote(evidence: Evidence, name: string): boolean {
 /** Returns the other managers that do not vote, unless the swarm keeps its leader without them and this manager. */
 function managersToFixBefore(evidence: Evidence, name: string): string[] {
   const { swarm, cluster } = evidence;
-  if (!swarm) return [];
+  if (!swarm) return managersToStartBefore(evidence, name);
 
   const others = swarm.nodes
     .filter(({ ManagerStatus }) => ManagerStatus)
@@ -143,6 +140,18 @@ function managersToFixBefore(evidence: Evidence, name: string): string[] {
   // The swarm needs some seconds to list a manager as unreachable, so the hosts' own reports count too.
   const absent = others.filter(manager => !manager.isReachable || seemsAbsent(evidence, manager.name));
   return 2 * (others.length - absent.length) > swarm.raft.voters ? [] : absent.map(manager => manager.name);
+}
+
+/**
+ * Does the same if no manager has reported the swarm's state. It returns only managers that one command brings back,
+ * because any other repair needs a login on a working manager, which may need this very restart.
+ */
+function managersToStartBefore(evidence: Evidence, name: string): string[] {
+  const others = evidence.managers.map(manager => manager.name).filter(other => other !== name);
+  const absent = others.filter(other =>
+    ["stopped", "masked", "locked"].includes(evidence.fault(other) ?? ""),
+  );
+  return 2 * (others.length - absent.length) > evidence.managers.length ? [] : absent;
 }
 
 function seemsAbsent(evidence: Evidence, name: string): boolean {

@@ -4,6 +4,7 @@ from collections.abc import Mapping, Sequence
 from typing import TypedDict
 
 from checks.violation import Rule, Violation
+from model.quorum import ASK_STATUS
 from model.swarm import Availability, Swarm
 
 # For how many minutes in a row a finding must be seen before an alert, and be absent before a recovery.
@@ -95,4 +96,6 @@ def public_text(swarm: Swarm, violation: Violation) -> str:
     for task in (task for service in swarm.services.values() for task in service.tasks if task.error):
         if what.endswith(task.error):
             what = what.removesuffix(task.error) + task.public_error
-    return f"{what}.\n  {violation.fix}."
+    # For the overlay networks, `status` adds a restart of Docker to the fix.
+    next_step = f" If the problem remains, run {ASK_STATUS}." if violation.rule is Rule.OVERLAY else ""
+    return f"{what}.\n  {violation.fix}.{next_step}"

@@ -198,13 +198,8 @@ class Paths:
         else:
             fix = (
                 f"Run `nft list ruleset` on {where}, and remove any rule that blocks {data_port}/udp,"
-                f" {GOSSIP_PORT}/tcp or {GOSSIP_PORT}/udp between the nodes. If no firewall blocks these"
-                " ports, restart Docker, which rebuilds the networks and restarts the node's containers:"
-                f" `digitalocean-swarm ssh {suspects[0]} 'systemctl restart docker'`"
+                f" {GOSSIP_PORT}/tcp or {GOSSIP_PORT}/udp between the nodes"
             )
-            managers = [node.name for node in self.swarm.nodes if node.is_manager]
-            if len(managers) > 1 and set(managers) & set(suspects):
-                fix += ". Restart a manager only while all other managers are reachable"
         # A drained node may be rebooting, so its ID delays the alert.
         node_id = next((node.id for node in self.nodes if node.name == others), "")
         return Violation(Rule.OVERLAY, suspects[0], what, fix, node_id=node_id)

@@ -6,10 +6,10 @@ from dataclasses import dataclass
 
 from model.swarm import Node
 
-REMOVE_VOTER = (
-    "Run `systemctl restart docker` on the leader (see `docker node ls`) while all other managers are"
-    " reachable. The leader's tasks will restart. If autolock is on, then run `digitalocean-swarm unlock`"
-)
+# The advice for a problem that may need a restart. A message may be read hours later, so only `status`
+# advises the restart itself, after it has checked the quorum.
+ASK_STATUS = "`digitalocean-swarm status`, which shows how to fix that without risking the quorum"
+REMOVE_VOTER = f'Run {ASK_STATUS}. On your own hosts, see "more manager addresses" in docs/troubleshooting.md'
 
 
 @dataclass(frozen=True)

@@ -4,6 +4,9 @@
 # A file system is reported if it has used more than this percentage of its space or its inodes.
 MOST_USED=90
 NEARLY_FULL=97
+# The advice for a problem that needs a restart. Only `status` can check the quorum, so it replaces this advice: see
+# `diskProblems` in commands/verbs/status/hosts.ts.
+ASK_STATUS="Run \`digitalocean-swarm status\`, which shows how to fix that without risking the quorum"
 
 block_volume_folders() { awk '$1 ~ /^[^#]*scsi-0DO_Volume_/ { print $2 }' "${FSTAB:-/etc/fstab}"; }
 
@@ -16,14 +19,13 @@ disk_problems() {
   for folder in $(block_volume_folders); do
     folders+=("$folder")
     mountpoint -q "$folder" || problem "mount $folder" \
-      "$folder of $1 is not mounted: the services that use this block volume cannot read their data" \
-      "Attach the volume if it was detached, and reboot the droplet. Docker then starts after $folder is mounted"
+      "$folder of $1 is not mounted: the services that use this block volume cannot read their data" "$ASK_STATUS"
   done
   # Each file system is reported once, under its first mount point. A file system without a limit on inodes shows "-".
   df --output=source,size,pcent,ipcent,target "${folders[@]}" 2>/dev/null |
     awk 'NR > 1 && !seen[$1, $2]++ { print $3 + 0, $4 + 0, $5 }' | while read -r space inodes folder; do
     if ((space >= NEARLY_FULL)) && stops_docker "$folder" "$2"; then
-      problem "space $folder" "the disk $folder of $1 is $space % full, so Docker cannot run" "$(how_to_start "$1" "$2")"
+      problem "stuck $folder" "the disk $folder of $1 is $space % full, so Docker cannot run" "$ASK_STATUS"
     elif ((space > MOST_USED)); then
       problem "space $folder" "the disk $folder of $1 is $space % full" "$(how_to_free "$1" "$folder")"
     fi
@@ -55,12 +57,6 @@ unhealthy_since_pause() {
 stops_docker() {
   [[ $1 == / || $2/ == "$1"/* ]] &&
     [[ ! $(timeout 5 docker info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null) =~ active|locked ]]
-}
-
-# how_to_start NODE DATA_ROOT: prints advice on starting Docker on a full disk. See shared/reserve.py.
-how_to_start() {
-  local -r free="rm -f $2/digitalocean-swarm-reserve; apt-get clean; journalctl --vacuum-size=50M"
-  echo "This deletes a reserve file and old system logs, and starts Docker: \`digitalocean-swarm ssh $1 '$free; systemctl reset-failed; systemctl restart containerd docker'\`. Then run \`status\` again"
 }
 
 # how_to_free NODE FOLDER: prints advice on getting more space on the file system of FOLDER.

@@ -30,7 +30,7 @@ may_stop() {
   while read -r id address; do
     [[ $id ]] || continue
     count=$((count + 1))
-    dead+="${dead:+, }a removed manager at $address (to drop it, run 'systemctl restart docker' on the leader)"
+    dead+="${dead:+, }a removed manager at $address (to drop it, follow 'digitalocean-swarm status', or see docs/troubleshooting.md)"
   done <<<"$voters"
   ((2 * up > count || (count <= 2 && up == count - 1)))
 }

@@ -1,5 +1,5 @@
 """Keeps some space on Docker's disk in a file. Docker cannot start on a full disk, and without Docker nothing
-else there can be deleted safely. disk-problems.sh tells the user when to delete the file."""
+else there can be deleted safely. `status` tells the user when to delete the file."""
 
 import os
 

@@ -47,6 +47,11 @@ def test_a_message_quotes_no_error_of_a_task():
     assert "hunter2" in found.what and "hunter2" not in public_text(swarm, found)
 
 
+def test_an_alert_leaves_the_restart_for_the_overlay_networks_to_status():
+    text = public_text(Swarm([]), Violation(Rule.OVERLAY, "manager-1", "no packets", "Open the port"))
+    assert "Open the port. If the problem remains, run `digitalocean-swarm status`" in text
+
+
 def test_a_certificate_is_reported_before_it_ends(tmp_path):
     command = f"openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=a.org -days 20 -keyout {tmp_path}/key"
     der = ssl.PEM_cert_to_DER_cert(subprocess.check_output(command.split(), text=True))

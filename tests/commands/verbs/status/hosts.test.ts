@@ -95,6 +95,13 @@ test("a key that all hosts refuse is one problem", () => {
   expect(said({ ...view, swarm: { error: "no answer" } })).toEqual(one(/any node over SSH.*authorized_keys/));
 });
 
+test("a disk on which Docker cannot run is the node's one problem, and its advice frees the reserve", () => {
+  const stuck = { kind: "stuck", about: "web-0", what: "the disk is full", todo: "Run `status`" };
+  expect(said(withDown({ ...failed("no space left"), fullDisk: "space", problems: [stuck] }))).toEqual(
+    one(/^the disk is full.*'rm -f \/mnt\/docker\/digitalocean-swarm-reserve; .*restart containerd docker'/),
+  );
+});
+
 test("a droplet that the account lists as running needs no power", () => {
   const account = { findings: [], running: NAMES };
   const view = withDown("Connection timed out");
@@ -138,7 +145,9 @@ describe("the overlay networks", () => {
 
   test("are a problem only if no other problem explains their failure", () => {
     const firewall = { about: "firewall", what: "the firewall lacks 4789/udp", todo: "Refresh" };
-    expect(said(found({ overlay }))).toEqual(["no packets. Open the port"]);
+    expect(said(found({ overlay }))).toEqual(
+      one(/^no packets\. Open the port\. If the problem remains, restart Docker/),
+    );
     expect(said(found({ overlay }), { findings: [firewall], blocked: ["overlay"] })).toEqual(
       one(/^the firewall/),
     );

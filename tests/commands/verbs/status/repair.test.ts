@@ -254,28 +254,34 @@ describe("a restart", () => {
     kind: "mount",
     about: "manager-1",
     what: "it is not mounted",
-    todo: "Attach it, and reboot",
+    todo: "Run `status`",
   };
   const blocked = {
     about: "manager-1",
     what: "no packets",
-    todo: "Open it, or restart Docker",
+    todo: "Open the port",
     nodeId: "id-of-manager-1",
   };
   const hidden = {
     rule: "quorum",
     about: "swarm",
     what: "a removed manager counts",
-    todo: "Restart the leader",
+    todo: "Run `status`",
   };
-  const advisesRestart = (text: string) => /restart docker|reboot|power-cycle|restart the/i.test(text);
+  const DENIED = "Permission denied (publickey).";
+  const advisesRestart = (text: string) =>
+    /restart (containerd )?docker|reboot|power-cycle|Recovery Console/i.test(text);
 
   test.each<[string, HostView | Failure, Partial<SwarmView>]>([
     ["lost rules", { ...LEADING, lostRules: "nat" }, {}],
     ["an old certificate", { ...LEADING, certificate: { from: new Date(0), to: NOW } }, {}],
     ["a block volume", { ...LEADING, problems: [mount] }, {}],
     ["its engine's clock", { ...LEADING, clockOffsets: { host: 0, engine: 86_400 } }, {}],
+    ["a full disk", { ...LEADING, problems: [{ ...mount, kind: "stuck" }] }, {}],
     ["its load", failureOf(tooSlow()), {}],
+    ["a refused key", { error: DENIED }, {}],
+    ["a refused command", { kind: "commandRefused", error: "sudo: a password is required" }, {}],
+    ["a stopped sshd", { error: "ssh: connect to host a port 22: Connection refused" }, {}],
     ["the overlay networks", LEADING, { overlay: { problems: [blocked], unchecked: [] } }],
     ["a removed manager", LEADING, { violations: [hidden] }],
   ])("of a manager because of %s is advised only while the quorum can spare it", (_, host, swarm) => {
@@ -287,6 +293,37 @@ describe("a restart", () => {
     expect(advisesRestart(text(["manager-2"], LEFT))).toBe(false);
     // The swarm has not noticed the failure yet.
     expect(advisesRestart(text([], LEFT))).toBe(false);
+  });
+
+  test("that is withheld leaves the step that restarts nothing", () => {
+    const overlay = { problems: [blocked], unchecked: [] };
+    expect(said(withLeader(["manager-2"], { "manager-2": LEFT }, { overlay })).join()).toContain(
+      "no packets. Open the port. A restart of manager-1 could now cost the quorum",
+    );
+  });
+
+  test.each([
+    ["all hosts refuse the key", NAMES, DENIED],
+    ["all managers refuse the key", MANAGERS, DENIED],
+    ["no host responds", NAMES, "Connection timed out"],
+  ])("names one manager, and a check that restarts nothing, if %s", (_, names, error) => {
+    const view = withoutLeader(Object.fromEntries(names.map(name => [name, error])));
+    const { findings } = buildReport(WITHOUT_AUTOLOCK, view, NOW, { findings: [], running: NAMES });
+    const [advice = "", ...others] = findings.map(({ todo }) => todo).filter(advisesRestart);
+    const [restart, check = ""] = advice.split("before you restart it");
+
+    expect(others).toEqual([]);
+    expect(restart).toMatch(/reboot the droplet of manager-0|Console of manager-0.*reboots that droplet/);
+    expect(check).toContain("the droplets of all other managers are on");
+    expect(advisesRestart(check)).toBe(false);
+  });
+
+  test("waits for a stopped manager, even if no manager has reported the quorum", () => {
+    const text = (other: HostView) =>
+      said(withoutLeader({ "manager-0": DENIED, "manager-1": DENIED, "manager-2": other })).join();
+    expect(text(unitIn("stopped"))).not.toContain("Recovery Console");
+    // Only a login on another manager can repair this one.
+    expect(text(LEFT)).toContain("Recovery Console");
   });
 
   test("is advised for one manager at a time, and for every worker", () => {
