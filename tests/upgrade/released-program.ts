@@ -23,6 +23,7 @@ const COMMITS = {
   "0.9.0": "a15101f3",
   "0.10.0": "52a2b0a6",
   "0.11.0": "3334d852",
+  "0.12.0": "b4466d17",
 } as const;
 
 export type Version = keyof typeof COMMITS;
