@@ -49,6 +49,10 @@ export interface HostView {
   readonly engine?: EngineInfo;
   /** Set if the Docker engine does not respond because its unit does not run. */
   readonly engineUnit?: EngineUnit;
+  /** Whether Docker's unit is disabled, so that Docker does not start at the next boot. */
+  readonly isDisabled?: boolean;
+  /** What is wrong with an engine that responds, worded to follow "Docker": "cannot create containers: ...". */
+  readonly defect?: string;
   /** Whether the engine responds to `/version`. An engine that waits for the swarm's leader may not respond to `/info`. */
   readonly isEngineUp?: boolean;
   /** For how long Docker has run, or the host if Docker does not run. Missing if Docker keeps crashing. */
@@ -134,6 +138,8 @@ export async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
   return {
     engine,
     isEngineUp: fields.has("version"),
+    isDisabled: fields.has("disabled"),
+    defect: text("defect") || undefined,
     runningSeconds: number("running-seconds"),
     clockOffsets: {
       host: offsetOf(1000 * (number("time") ?? NaN)),

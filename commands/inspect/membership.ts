@@ -24,7 +24,9 @@ export type Fault =
   | "otherSwarm"
   | "removed"
   | "down"
-  | "wrongRole";
+  | "wrongRole"
+  // The node is a member, but one of its engine's databases is damaged.
+  | "defect";
 
 /** Returns the result of an inspection, or `undefined` if the inspection has failed. */
 export function viewOf<View>(result: Inspected<View> | undefined): View | undefined {
@@ -80,10 +82,9 @@ export function faultOf(node: NodeOutput, swarm: SwarmView | undefined, host: Ho
   if (swarm && !listed) return "removed";
   if (runsAsManager(host) && !hasLeader(host)) return "noLeader";
   if (state === "pending") return "pending";
-  if (!listed) return undefined;
-
-  if (!listed.works) return "down";
-  return listed.role === node.role ? undefined : "wrongRole";
+  if (listed && !listed.works) return "down";
+  if (listed && listed.role !== node.role) return "wrongRole";
+  return host.defect ? "defect" : undefined;
 }
 
 /** A manager that was made a swarm of its own keeps the swarm's ID, and a worker does not report that ID. */

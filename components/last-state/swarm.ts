@@ -12,6 +12,8 @@ export interface LastNode {
    */
   readonly join?: {
     readonly identity?: string;
+    /** The address at which SSH has reached the host. */
+    readonly host?: string;
     readonly rejoinTrigger: string;
     readonly imageDays?: number;
     readonly hasTunnel?: boolean;
@@ -67,8 +69,9 @@ export class LastSwarm {
   /** Returns the inputs with which a node last joined the swarm, received the scripts and was updated. */
   public node(name: string): LastNode {
     const joined = this.command(`${name}-join`);
-    const joinInputsOf = ({ triggers = [], stdin }: Partial<CommandOutputs>) => ({
+    const joinInputsOf = ({ triggers = [], stdin, connection }: Partial<CommandOutputs>) => ({
       identity: triggers[0],
+      host: connection?.host,
       imageDays: valuesIn(stdin).image_days as number | undefined,
       hasTunnel: valuesIn(stdin).tunnel_address !== undefined,
     });

@@ -4,7 +4,8 @@
 # In: ADVERTISE (ip:port), LISTEN (ip:port), DATA_PATH (ip or empty), DATA_PATH_PORT, POOLS (CIDRs, as words), POOL_SIZE and
 #     INGRESS_SIZE (prefix lengths), BOOT_SECONDS, GENERATION, OTHERS (the other managers, a line each: name and ip:port; the name
 #     "-" means the control endpoint), RESTORE (the input of restore-backup.py, as JSON; secret; empty if the swarm does not
-#     begin with a backup), REPORT (the input of report-swarm.py, as JSON).
+#     begin with a backup), REPORT (the input of report-swarm.py, as JSON), IS_FORMER_MEMBER and CLUSTER (see
+#     shared/other-swarm.sh; CLUSTER is empty unless this Pulumi stack has had a swarm).
 # Out: the output of report-swarm.py.
 . shared/host.sh
 . shared/host-firewall.sh
@@ -20,6 +21,7 @@ main() {
   wait_for_host "$BOOT_SECONDS"
   warn_of_host_firewall
   [[ ! -e $INITIALISING ]] || leave_partly_initialised_swarm
+  ((GENERATION == 0)) || refuse_foreign_host
   ((GENERATION == 0)) || leave_lost_swarm
   if has_stopped_swarm; then become_only_manager; else find_or_init; fi
   record_membership "$GENERATION"
@@ -37,7 +39,8 @@ init() {
   (($# > 0)) || mark_initialising
   # The output is discarded because it contains the join token for workers.
   docker swarm init "${arguments[@]}" >/dev/null
-  (($# > 0)) || resize_ingress
+  (($# == 0)) || return 0
+  resize_ingress
   rm -f "$INITIALISING"
   sync "$(dirname "$INITIALISING")"
 }

@@ -3,15 +3,16 @@
 # alone, even if its swarm is not running, unless the input asks for a repair.
 # In: CLUSTER (the swarm's ID), ROLE (manager or worker), IS_FIRST (set for the first manager), MANAGERS (ip:port, as words in
 #     order of preference), TOKEN (secret), ADVERTISE (ip:port), LISTEN (ip:port), DATA_PATH (ip or empty), DATA_PATH_PORT,
-#     BOOT_SECONDS, JOIN_SECONDS, GENERATION, RECONCILE.
+#     AVAILABILITY, IS_FORMER_MEMBER (see shared/other-swarm.sh), BOOT_SECONDS, JOIN_SECONDS, GENERATION, RECONCILE.
 #     On droplets also IMAGE_DAYS, as for image-cleanup.sh. With `imageStore` also STORE_PORT.
 #     With `encryptedOverlays` also TUNNEL_ADDRESS, as for tunnel.sh.
 #     For a manager that is to serve the Docker API: CA, CERTIFICATE, KEY (secret).
 #     For a repair: the input of shared/repair.sh.
 #     PATHS lists the host paths in which services store data, one per line.
-# Out: the lines of report_data, then the node's ID.
+# Out: the lines of report_data, the address that the engine advertises, and then the node's ID.
 . shared/host.sh
 . shared/host-firewall.sh
+. shared/other-swarm.sh
 . shared/port-responder.sh
 . shared/repair.sh
 . shared/api-server.sh
@@ -25,6 +26,7 @@ main() {
   [[ $ROLE != manager ]] || require_python
   [[ ! ${LISTED-} ]] || repair_node
   wait_for_host "$BOOT_SECONDS"
+  refuse_other_swarm
   # A global service starts as soon as the node has joined.
   [[ ! ${STORE_PORT-} ]] || install_store "$ROLE" "${ADVERTISE%:*}" "$STORE_PORT"
   if [[ ${TUNNEL_ADDRESS-} ]]; then
@@ -64,16 +66,14 @@ main() {
     esac
     read_swarm_state
   done
-  # Fail if this host is a manager of another swarm. A worker's engine does not report its swarm's ID, so reconcile-pool.py
-  # checks the workers.
-  [[ $SWARM_CLUSTER == - || $SWARM_CLUSTER == "$CLUSTER" ]] ||
-    fail "this host is in swarm $SWARM_CLUSTER, not in $CLUSTER. If nothing of that swarm is needed any more, run 'docker swarm leave --force' on the host, then run 'pulumi up' again"
+  # No repair has taken this manager out of its other swarm.
+  [[ $SWARM_CLUSTER == - || $SWARM_CLUSTER == "$CLUSTER" ]] || fail_in_other_swarm
   create_host_image
   [[ ! ${IMAGE_DAYS-} ]] || schedule_cleanup "$IMAGE_DAYS"
   [[ $ROLE != manager ]] || schedule_minute
   report_data "${PATHS-}"
   record_membership "$desired_membership"
-  printf '%s\n' "$SWARM_NODE"
+  printf '%s\n' "advertises: $SWARM_ADDRESS" "$SWARM_NODE"
 }
 
 # give_up REASON: fails with advice that fits the error of the last join attempt. REASON is empty if no manager responded.
@@ -106,10 +106,10 @@ join_through_first_answering() {
 # argument of `docker swarm join`, the token would be visible in `ps`.
 join_through() {
   local answer
-  local -r request='{"ListenAddr":"%s","AdvertiseAddr":"%s","DataPathAddr":"%s","RemoteAddrs":["%s"],"JoinToken":"%s"}'
+  local -r request='{"ListenAddr":"%s","AdvertiseAddr":"%s","DataPathAddr":"%s","RemoteAddrs":["%s"],"JoinToken":"%s","Availability":"%s"}'
   has_tried=yes
   # shellcheck disable=SC2059 # $request is a format string
-  answer=$(printf "$request" "$LISTEN" "$ADVERTISE" "$DATA_PATH" "$1" "$TOKEN" | curl --silent --show-error --max-time 60 --unix-socket "$DOCKER_SOCKET" \
+  answer=$(printf "$request" "$LISTEN" "$ADVERTISE" "$DATA_PATH" "$1" "$TOKEN" "$AVAILABILITY" | curl --silent --show-error --max-time 60 --unix-socket "$DOCKER_SOCKET" \
     --header 'Content-Type: application/json' --data-binary @- --write-out '%{http_code}' http://docker/swarm/join 2>&1) || true
   case $answer in
     *200) return 0 ;;

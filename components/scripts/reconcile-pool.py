@@ -7,8 +7,8 @@ Nodes that remain of lost hosts are removed: see leftovers.py.
 In: cluster: the swarm's ID. role: manager or worker. ready_seconds: for all nodes to be ready. listen_port:
     the managers' port. data_path_port: 0 if it is not to be checked. reconcile: another value puts back what
     was changed by hand. roster: for each node id, name, availability and labels, and former_name if its
-    pool was renamed. generation: another value makes the script run again.
-    The rest is for managers: see settings.py.
+    pool was renamed; for a manager also the address that it advertises. generation: another value makes the
+    script run again. The rest is for managers: see settings.py.
 Out: {"roles": {NODE ID: ROLE}} for all nodes of the swarm, which swarm/membership/roles.ts reads.
 """
 
@@ -18,6 +18,7 @@ from client.inspect import inspect_nodes, inspect_quorum
 from data.pins import announce_drains, require_pins
 from drain.prepare import prepare_drain
 from model.quorum import REMOVE_VOTER
+from shared.addresses import require_own_addresses
 from shared.engine import Json
 from shared.leftovers import remove_dead, remove_nameless
 from shared.listing import reachability
@@ -51,6 +52,8 @@ def main(
     pool.wait_until_ready(ready_seconds, cluster)
     # `others` is from before these checks: a host that is just joining has joined when remove_nameless runs.
     others = pool.others
+    if role == "manager":
+        require_own_addresses(pool, cluster)
     look_at_newcomers(pool, cluster, data_path_port)
     remove_dead(pool, others)
     drained = pool.to_be_drained()

@@ -48,8 +48,13 @@ export class RemoteProgram {
   /**
    * Writes the login's keys to a temporary folder, and starts a command on the host with `ssh`.
    * @param command - A line for the login shell.
+   * @param onProgress - Gets each line of the command's stderr.
    */
-  public constructor({ proxy, trustsUnknownHosts, ...login }: Login, command: string) {
+  public constructor(
+    { proxy, trustsUnknownHosts, ...login }: Login,
+    command: string,
+    onProgress?: (line: string) => void,
+  ) {
     atExit.add(this.close);
     const host = { alias: ALIAS, address: login.host, hostKeys: login.hostKey ? [login.hostKey] : [] };
     const config = writeClientFiles(
@@ -72,6 +77,7 @@ export class RemoteProgram {
     // The keys are not needed after the login.
     this.child.stdout.once("data", this.folder.remove);
 
+    if (onProgress) createInterface({ input: this.child.stderr }).on("line", onProgress);
     let stderr = "";
     this.child.stderr.on("data", (chunk: Buffer) => (stderr = (stderr + chunk.toString()).slice(-2000)));
     this.exit = new Promise(resolve => {

@@ -52,6 +52,10 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
   },
   "docs/recovery.md": {
     "The only droplet is gone": ["the recovery scenarios do the same"],
+    "Docker cannot be repaired": [
+      "the case beyond-repair does the same",
+      "the case beyond-repair does the same",
+    ],
     "Copy the data from a replaced droplet": ["the recovery scenarios do the same"],
     "Abandoned copies": ["it needs a lost swarm"],
     "The state is lost": ["lost-state.slow.test.ts pastes it", ...Array<string>(3).fill(PROCEDURES)],

@@ -46,8 +46,7 @@ const HARMLESS: Readonly<Record<string, readonly string[]>> = {
   ],
   "the engine or its swarm has stopped, so it does not vote": [
     "Unmask and start the unit",
-    "Start Docker: ",
-    "and then start Docker: ",
+    "systemctl enable docker; ",
     "mv ${folder} ${folder}.damaged",
     "has its port open, but does not respond",
     "needs 64 MB for the swarm's log",

@@ -186,6 +186,9 @@ const EVERYTHING = {
 /** The scripts that a new cluster has no Command for: the bootstrap or a timer starts them, or they change running hosts. */
 const OTHERS = [
   "members",
+  "demote_managers",
+  "repair-engine",
+  "repair-node",
   "report-containers",
   "save-files",
   "report-swarm",

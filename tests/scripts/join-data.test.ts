@@ -34,8 +34,8 @@ async function reportOf(host: FakeHost, paths: readonly string[] = []): Promise<
     PATHS: paths.map(file => host.path(file)).join("\n"),
   });
   const lines = stdout.replaceAll(host.directory, "").replaceAll("disk: ", "").trimEnd().split("\n");
-  expect(lines.slice(-2)).toEqual(["report complete", "me"]);
-  return lines.slice(0, -2);
+  expect(lines.slice(-3)).toEqual(["report complete", "advertises: 10.110.0.60", "me"]);
+  return lines.slice(0, -3);
 }
 
 test("a join reports named volumes without their options, and no volume whose folder was deleted", async () => {

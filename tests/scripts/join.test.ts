@@ -28,6 +28,15 @@ describe("an inactive host", () => {
     expect(host.calls().filter(call => call.startsWith("docker info"))).toHaveLength(1);
   });
 
+  test.each(["drain", "pause"] as const)(
+    "joins with the availability %s, so it never gets a task",
+    async AVAILABILITY => {
+      const host = new FakeHost();
+      await join(host, { AVAILABILITY });
+      expect(JSON.parse(host.engine.joins.join())).toMatchObject({ Availability: AVAILABILITY });
+    },
+  );
+
   test("tries the next peer when one refuses, and says why it was refused", async () => {
     const host = new FakeHost();
     host.engine.when(/join$/, times => (times === 1 ? refuse("node is no manager", 503) : undefined));
@@ -134,7 +143,7 @@ describe("a member", () => {
     const { code, stdout, stderr } = await join(host);
     expect({ code, stdout }).toEqual({ code: 1, stdout: "" });
     expect(stderr).toMatch(
-      /error: this host is in swarm their-cluster, not in the-cluster\. If nothing of that swarm is needed any more, run 'docker swarm leave --force'/,
+      /error: this host is in swarm their-cluster, not in the-cluster, and was left unchanged\. .* run 'docker swarm leave --force'/,
     );
     expect(host.engine.changes).toEqual([]);
   });

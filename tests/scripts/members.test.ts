@@ -1,6 +1,7 @@
 /** The program asks the managers for their nodes and tokens. A stand-in for `ssh` runs members.py on fake hosts. */
 import {
   askForTokens,
+  demoteManagers,
   engineStates,
   type Survey,
   surveySwarm,
@@ -153,7 +154,7 @@ test.each<[string, () => FakeHost[], string | undefined]>([
   ],
   ["no manager of another swarm", () => [new FakeHost(), healthy().manager("theirs")], undefined],
 ])("a recovery runs on %s", async (_, hosts, expected) => {
-  expect(managerWithState(await engineStates(loginsTo(...hosts())), "the-cluster")).toBe(expected);
+  expect(managerWithState(await engineStates(loginsTo(...hosts())), "the-cluster", true)).toBe(expected);
 });
 
 test.each([
@@ -161,7 +162,35 @@ test.each([
   [{ down: true }, /Docker does not respond on manager-1/],
 ] as const)("no new swarm replaces the state that a manager may have: %j", async (engine, reason) => {
   const states = await engineStates(loginsTo(new FakeHost(), new FakeHost().is(engine)));
-  expect(() => managerWithState(states, "the-cluster")).toThrow(reason);
+  expect(() => managerWithState(states, "the-cluster", true)).toThrow(reason);
+});
+
+describe("a manager that could not be asked", () => {
+  test("may have the state, whether it refuses the login or `ssh` is missing", async () => {
+    const refused = await engineStates(loginsTo(new FakeHost(), "off"));
+    expect(() => managerWithState(refused, "the-cluster", true)).toThrow(
+      /no new swarm .*\n {2}- manager-1: .*Connection refused\n.*permanently lost, .*delete its droplet/,
+    );
+
+    const logins = loginsTo(new FakeHost());
+    process.env.PATH = new FakeHost().bin;
+    const missing = await engineStates(logins);
+    expect(() => managerWithState(missing, "the-cluster", false)).toThrow(
+      /manager-0: spawn ssh ENOENT\n.*OpenSSH.*remove it from `nodes`/,
+    );
+  });
+
+  test("does not delay a recovery on a manager that has the state", () => {
+    const states = new Map([["manager-2", { isManager: true, clusterId: "", state: "active", error: "" }]]);
+    const failures = [{ name: "manager-1", reason: "refused", isUnreachable: true }];
+    expect(managerWithState({ states, failures }, "the-cluster", true)).toBe("manager-2");
+  });
+});
+
+test("the first manager of this swarm that responds demotes a dead manager", async () => {
+  const hosts = [healthy().manager("theirs"), manager(UNREACHABLE, REACHABLE, REACHABLE), healthy()];
+  expect(await demoteManagers(loginsTo(...hosts), "the-cluster", ["m0"])).toEqual([]);
+  expect(hosts.map(({ engine }) => engine.changes)).toEqual([[], ["update m0 Role=worker"], []]);
 });
 
 test("a preview gets the tokens from any manager of this swarm", async () => {

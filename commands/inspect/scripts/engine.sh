@@ -14,16 +14,6 @@ print_engine_unit() {
   fi
 }
 
-# Prints the functions in the stack trace of the goroutine that ended Docker's last run, without their arguments.
-functions_of_panic() {
-  engine_journal | awk '
-    /^Starting/ { is_new_run = 1 }
-    /^(panic|fatal error): / || is_new_run && /process exited/ { stack = ""; goroutines = 0; is_new_run = 0 }
-    /^goroutine [0-9]+ / { goroutines++ }
-    goroutines == 1 && /^[a-z.]+\.[a-z]+\// { sub(/\(.*/, ""); stack = stack " " $0 }
-    END { print stack }'
-}
-
 # print_container_rules INFO: prints the field `lost-rules` if the host lacks something that Docker sets up at its start,
 # and without which containers have no connections beyond the overlay networks. Prints `unchecked-rules` if that is unknown.
 print_container_rules() {

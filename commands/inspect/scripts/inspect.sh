@@ -79,6 +79,8 @@ print_host() {
   root=${root:-$(configured_data_root)}
   print_field data-root "$root"
   if [ -n "$1" ]; then print_container_rules "$1"; else print_engine_unit; fi
+  [[ $(systemctl is-enabled docker.service 2>/dev/null) != disabled ]] || print_field disabled yes
+  [ -z "$1" ] || print_field defect "$(engine_defect "$root" "$(awk '$3 > 0' <<<"$2")")"
   # containerd's image store, the default from Docker 29 on, ignores `data-root`. If the engine uses that store, measure
   # containerd's directory for the images.
   images=$root

@@ -1,4 +1,4 @@
-/** Recognises the errors of Docker that show which part of a node's swarm folder is unusable. */
+/** Recognises the errors of Docker that show which of a node's files is unusable. */
 import type { HostView } from "../../inspect/host";
 
 /** The errors with which bbolt refuses to open a file. The swarm's only bbolt file is tasks.db. */
@@ -6,11 +6,13 @@ const UNREADABLE_DATABASE = /\b(invalid database|checksum error|file size too sm
 /** Matches an engine's errors about its Raft log and snapshots. components/scripts/shared/damaged.sh has the same pattern. */
 const DAMAGED_STATE = /WAL|wal:|walpb:|snap:|snapshot/;
 
-export type Damage = "taskDatabase" | "raftState" | "expiredCertificate";
+export type Damage = "configuration" | "taskDatabase" | "raftState" | "expiredCertificate";
 
 /** Returns what a host's engine names as unusable, if its error or its stack trace shows that. */
 export function damageOf(host: HostView | undefined): Damage | undefined {
   const { stack = "", error: lastError = "" } = host?.engineUnit ?? {};
+  // `has_configuration_error` in components/scripts/shared/engine.sh has the same text.
+  if (lastError.includes("unable to configure the Docker daemon")) return "configuration";
   if (/bbolt.*swarmkit/.test(stack)) return "taskDatabase";
   // Raft's own checks of its log end the engine through the logger.
   if (/logrus.*go\.etcd\.io\S*\/raft/.test(stack) && !lastError.includes("no space left")) return "raftState";

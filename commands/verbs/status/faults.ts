@@ -47,6 +47,8 @@ export function describeFault(evidence: Evidence, node: NodeOutput, fault: Fault
       const state = isReady ? "unreachable from the other managers" : "down in the swarm";
       return withError(`${name} is ${state}, but its host is up`);
     }
+    case "defect":
+      return `on ${name}, Docker ${host?.defect ?? ""}`;
     case "wrongRole":
       return `${name} is a ${listingOf(node, swarm)?.role ?? ""}, but the program wants a ${role}`;
   }

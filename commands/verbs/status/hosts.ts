@@ -137,6 +137,12 @@ export function hostProblems(evidence: Evidence, name: string, host: HostView, n
       what: `the tunnel for encrypted networks is missing or incomplete on ${name}, so those networks may not reach that node`,
       ...reconcile("which sets the tunnel up again or reports why it cannot"),
     });
+  if (host.isDisabled && !host.engineUnit)
+    problems.push({
+      about: name,
+      what: `Docker's systemd unit is disabled on ${name}, so that node will be down after its next reboot`,
+      todo: `Enable the unit: ${onNode(name, "systemctl enable docker")}`,
+    });
   if (hasLessFreeThan(memory, MIN_FRACTION.memory))
     problems.push({
       about: name,

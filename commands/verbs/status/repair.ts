@@ -11,6 +11,7 @@ import {
   onNode,
   reconcile,
   restartDocker,
+  restarting,
   START_DOCKER,
   STATUS_AGAIN,
   UNLOCK,
@@ -22,6 +23,10 @@ import type { Evidence } from "./evidence";
 import { hasLostState, recoveryAdvice } from "./quorum";
 
 const LEAVE = "docker swarm leave --force";
+const REPAIRS = "which repairs the node, and keeps its volumes";
+/** Ends the advice for a broken engine, so that a repair that has failed is not simply advised again. */
+const LAST_RESORT =
+  'If that has not helped, replace the node: see "Docker cannot be repaired" in docs/recovery.md';
 /** The faults that a node has for some time after the start of its engine. */
 const WHILE_STARTING: readonly Fault[] = [
   "stopped",
@@ -36,11 +41,12 @@ const WHILE_STARTING: readonly Fault[] = [
 const AFTER_ELECTION: readonly Fault[] = ["slow", "pending", "noLeader", "down"];
 
 /** Returns the advice for a fault whose cause is certain, and whose fix needs neither a leader nor the network. */
-export function firstAid(
-  { cluster, swarm }: Evidence,
-  { name, role }: NodeOutput,
-  fault: Fault,
-): Advice | undefined {
+export function firstAid(evidence: Evidence, { name, role }: NodeOutput, fault: Fault): Advice | undefined {
+  const { cluster, swarm } = evidence;
+  if (damageOf(evidence.host(name)) === "configuration")
+    return {
+      todo: `Correct that error in Docker's configuration, and then start Docker: ${startDocker(evidence, name)}`,
+    };
   if (fault === "masked")
     return {
       todo: `Unmask and start the unit: ${onNode(name, `systemctl unmask docker.service docker.socket; ${START_DOCKER}`)}`,
@@ -52,6 +58,11 @@ export function firstAid(
   return {
     todo: `The stack's outputs have no unlock key, so enter the key that Docker printed when autolock was turned on: \`digitalocean-swarm ssh ${name} -t 'docker swarm unlock'\``,
   };
+}
+
+/** Returns the command that starts Docker on a node, now and at each boot. */
+function startDocker(evidence: Evidence, name: string): string {
+  return onNode(name, `${evidence.host(name)?.isDisabled ? "systemctl enable docker; " : ""}${START_DOCKER}`);
 }
 
 /** Returns the advice to wait, if the fault may end by itself because an engine has just started. */
@@ -73,6 +84,7 @@ export function adviceWhileStarting(
 /** Returns the advice for a node whose disk, clock and network are in order. */
 export function adviceForFault(evidence: Evidence, node: NodeOutput, fault: Fault): Advice {
   const { swarm, managers } = evidence;
+  if (fault === "defect") return adviceForDefect(evidence, node);
   if (!swarm) return adviceWithoutRepair(evidence, node, fault);
   if (fault === "rejoined")
     return reconcile(
@@ -107,17 +119,13 @@ export function adviceForFault(evidence: Evidence, node: NodeOutput, fault: Faul
   );
   if (wrongClocks.length > 0) return { todo: fixFirst(wrongClocks.map(({ about }) => about)) };
 
-  const repair = "which repairs the node, and keeps its volumes";
   if (fault === "otherSwarm")
     return reconcile(
-      `${repair}. The node leaves the other swarm, so first save whatever you need from that swarm`,
+      `${REPAIRS}. The node leaves the other swarm, so first save whatever you need from that swarm`,
     );
-  if (fault === "crashed" && !damageOf(evidence.host(node.name)))
-    return reconcile(
-      `${repair}. If the error is about Docker's configuration, correct the configuration first`,
-    );
+  if (fault === "crashed") return reconcile(`${REPAIRS}. ${LAST_RESORT}`);
 
-  const advice = reconcile(repair);
+  const advice = reconcile(REPAIRS);
   if (fault !== "noLeader") return advice;
   // After a failure of the network, gRPC may pause for up to two minutes before the leader connects again:
   // https://github.com/grpc/grpc/blob/master/doc/connection-backoff.md
@@ -127,7 +135,19 @@ export function adviceForFault(evidence: Evidence, node: NodeOutput, fault: Faul
   };
 }
 
-/** Returns the advice if the swarm has no leader, or would have none without this node. */
+/** Returns the advice for a member whose engine runs with a damaged database. */
+function adviceForDefect(evidence: Evidence, { name, role }: NodeOutput): Advice {
+  const repair = reconcile(`${REPAIRS}. ${LAST_RESORT}`);
+  if (role === "worker" || evidence.isOnlyManager(name)) return repair;
+
+  // The repair leaves a manager alone while the swarm counts on that manager.
+  return restarting(
+    name,
+    `Stop Docker, so that the swarm no longer counts on that manager: ${onNode(name, "systemctl stop docker.socket docker.service")}. ${repair.todo}`,
+  );
+}
+
+/** Returns the advice if the swarm has no leader, or would have none without this node. The node then keeps its swarm folder. */
 function adviceWithoutRepair(evidence: Evidence, { name, role }: NodeOutput, fault: Fault): Advice {
   const host = evidence.host(name);
   const isOnlyManager = evidence.isOnlyManager(name);
@@ -142,17 +162,20 @@ function adviceWithoutRepair(evidence: Evidence, { name, role }: NodeOutput, fau
       restarts,
     };
   }
-  if (fault === "stopped") return { todo: `Start Docker: ${onNode(name, START_DOCKER)}` };
+  if (fault === "stopped") return { todo: `Start Docker: ${startDocker(evidence, name)}` };
   if (fault === "crashed" && isOnlyManager && damageOf(host) === "raftState") {
     const command = onNode(name, `mv ${folder} ${folder}.damaged-$(date +%s); ${START_DOCKER}`);
     return {
       todo: `Docker cannot use its copy of the swarm's state. Rename that folder, which keeps the volumes: ${command}. Then ${STATUS_AGAIN}, which says how to form a new swarm`,
     };
   }
-  if (fault === "crashed" && !hasLostState(evidence, name))
-    return {
-      todo: `Fix the cause of that error, and then start Docker: ${onNode(name, START_DOCKER)}. \`journalctl -u docker\` on that node shows more`,
-    };
+  if (fault === "crashed" && role === "manager" && !hasLostState(evidence, name)) {
+    // Unlike any other reconcile, the repair of a manager's engine needs no leader.
+    const step = host?.engineUnit?.stack.includes("swarmkit")
+      ? `Fix the cause of that error, and then start Docker: ${startDocker(evidence, name)}. \`journalctl -u docker\` on that node shows more`
+      : reconcile(REPAIRS).todo;
+    return { todo: `${step}. ${LAST_RESORT}` };
+  }
 
   if (hasLostState(evidence, name) && isOnlyManager) return { todo: recoveryAdvice(evidence) };
   if (evidence.swarm && hasLostState(evidence, name)) return { todo: WAIT };

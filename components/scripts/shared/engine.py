@@ -43,9 +43,15 @@ class Updates:
 
 
 def ask(
-    method: str, path: str, body: Optional[Json] = None, headers: Optional[Json] = None, **query: Any
+    method: str,
+    path: str,
+    body: Optional[Json] = None,
+    headers: Optional[Json] = None,
+    at: str = "",
+    **query: Any,
 ) -> Any:
-    """Returns the engine's answer. A path without a version uses the newest API of the engine."""
+    """Returns the engine's answer. A path without a version uses the newest API of the engine.
+    at: the socket of another engine than the host's."""
     if not Updates.are_allowed and re.fullmatch(r"/(swarm|(nodes|services)/[^/]+)/update", path):
         raise RuntimeError(f"{path} was requested while the command may still be refused. This is a bug")
     content = b"" if body is None else json.dumps(body).encode()
@@ -54,7 +60,7 @@ def ask(
     try:
         with socket.socket(socket.AF_UNIX) as connection:
             connection.settimeout(LOOK_SECONDS if method == "GET" else CHANGE_SECONDS)
-            connection.connect(SOCKET)
+            connection.connect(at or SOCKET)
             connection.sendall(f"{head}Content-Length: {len(content)}\r\n\r\n".encode() + content)
             answer, _, text = connection.makefile("rb").read().partition(b"\r\n\r\n")
         if not answer or (method == "GET" and not text):

@@ -133,6 +133,46 @@ why_engine_failed() {
     END { end_run(); print last ? substr(last, 1, 500) : "its journal has no error" }' | tr -d '\000-\011\013-\037'
 }
 
+# Prints the functions in the stack trace of the goroutine that ended Docker's last run, without their arguments. It leaves
+# out the callers of the code for volumes, networks and builds, so that the swarm is not blamed for the databases of those.
+functions_of_panic() {
+  engine_journal | awk '
+    /^Starting/ { is_new_run = 1 }
+    /^(panic|fatal error): / || is_new_run && /process exited/ { stack = ""; goroutines = 0; is_new_run = 0 }
+    /^goroutine [0-9]+ / { goroutines++ }
+    goroutines == 1 && /^[a-z.]+\.[a-z]+\// && stack !~ /\/(volume|libnetwork|buildkit)[\/.]/ { sub(/\(.*/, ""); stack = stack " " $0 }
+    END { print stack }'
+}
+
+# Succeeds if the error with which Docker last ended is about daemon.json or the engine's flags.
+has_configuration_error() { [[ $(why_engine_failed) == *"unable to configure the Docker daemon"* ]]; }
+
+# The image that host-image.sh creates.
+HOST_IMAGE=127.0.0.1:1/digitalocean-swarm-host:1
+
+create_and_remove_container() {
+  local id
+  id=$(timeout 20 docker create --pull never --network none --label digitalocean-swarm.check "$HOST_IMAGE" none) &&
+    timeout 20 docker rm "$id" >/dev/null
+}
+
+# engine_defect DATA_ROOT [HAS_TASKS]: prints what is wrong with an engine that responds, worded to follow "Docker". A task that
+# runs shows that the engine can create containers.
+engine_defect() {
+  local file volume error
+  # A volume's folder has the options with which Docker mounts the volume. Only the volume database reports them.
+  for file in "$1"/volumes/*/opts.json; do
+    volume=${file%/*} volume=${volume##*/}
+    grep -qs '"MountDevice":"[^"]' "$file" && [[ $(timeout 20 docker volume inspect --format '{{json .Options}}' "$volume" 2>/dev/null) == null ]] &&
+      echo "has lost the options of the volume $volume" && return
+  done
+
+  # containerd opens some of its databases only for a new container.
+  [[ ! ${2-} ]] && ! error=$(create_and_remove_container 2>&1) || return 0
+  [[ $error != *"Error response from daemon: "* || $error == *"No such image"* || $error == *"no space left"* ]] ||
+    echo "cannot create containers: ${error#*Error response from daemon: }" | head -n 1 | cut -c -500
+}
+
 # Holds Docker's packages, so that `apt upgrade` cannot restart the containers. `pulumi up` upgrades Docker node by node.
 hold_engine() { apt-mark hold docker-ce docker-ce-cli containerd.io; }
 

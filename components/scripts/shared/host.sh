@@ -18,7 +18,7 @@ engine_answers() {
   headers=$(curl --silent --head --max-time 10 --unix-socket "$DOCKER_SOCKET" http://docker/_ping) || (($? != timed_out)) || return
   if [[ $headers == *$'\nSwarm: inactive'* ]]; then
     # shellcheck disable=SC2034 # the scripts that source this file read these variables
-    SWARM_STATE=inactive SWARM_MANAGER=false SWARM_NODE=- SWARM_CLUSTER=-
+    SWARM_STATE=inactive SWARM_MANAGER=false SWARM_NODE=- SWARM_CLUSTER=- SWARM_ADDRESS=-
     return
   fi
   read_swarm_state
@@ -30,6 +30,26 @@ restart_engine() {
   allow_start
   systemctl restart docker.service && wait_until "$WAIT_SECONDS" "the engine to answer" engine_answers
 }
+
+stop_engine() {
+  # Otherwise any request would start the engine again. Not every host has this unit.
+  systemctl stop docker.socket 2>/dev/null || true
+  systemctl stop docker.service
+}
+
+# Stops an engine whose containers must stay. An engine that shuts down in order may delete the containers of its tasks.
+kill_engine() {
+  # The kill fails harmlessly if no engine runs.
+  systemctl kill --signal=SIGKILL docker.service 2>/dev/null || true
+  stop_engine
+}
+
+data_root() {
+  local root=''
+  [[ ! ${SWARM_STATE-} ]] || root=$(swarm_field .DockerRootDir) || true
+  echo "${root:-$(configured_data_root)}"
+}
+swarm_folder() { echo "$(data_root)/swarm"; }
 
 # wait_for_host SECONDS: waits until the host's first boot is over and its engine answers.
 wait_for_host() {

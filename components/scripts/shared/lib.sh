@@ -52,15 +52,15 @@ is_up() {
 }
 
 DOCKER_SOCKET=${DOCKER_SOCKET:-/var/run/docker.sock}
-# Sets SWARM_STATE, SWARM_MANAGER, SWARM_NODE and SWARM_CLUSTER from one call of `docker info`. A missing value is "-". All
-# four are empty if the engine does not respond.
+# Sets SWARM_STATE, SWARM_MANAGER, SWARM_NODE, SWARM_CLUSTER and SWARM_ADDRESS from one call of `docker info`. A missing
+# value is "-". All are empty if the engine does not respond.
 read_swarm_state() {
   # If the engine does not respond, `docker info` still prints default values, but no engine ID. The cluster ID is empty
   # while the swarm has no leader.
-  local -r view='{{if .ID}}{{with .Swarm}}{{.LocalNodeState}} {{.ControlAvailable}} {{or .NodeID "-"}} {{with .Cluster}}{{or .ID "-"}}{{else}}-{{end}} {{.Error}}{{end}}{{end}}'
+  local -r view='{{if .ID}}{{with .Swarm}}{{.LocalNodeState}} {{.ControlAvailable}} {{or .NodeID "-"}} {{with .Cluster}}{{or .ID "-"}}{{else}}-{{end}} {{or .NodeAddr "-"}} {{.Error}}{{end}}{{end}}'
   local reason=
   # shellcheck disable=SC2034 # the scripts that source this file read these variables
-  read -r SWARM_STATE SWARM_MANAGER SWARM_NODE SWARM_CLUSTER reason < <(timeout 60 docker info --format "$view" 2>/dev/null) || true
+  read -r SWARM_STATE SWARM_MANAGER SWARM_NODE SWARM_CLUSTER SWARM_ADDRESS reason < <(timeout 60 docker info --format "$view" 2>/dev/null) || true
   # Treat the state "error" as "active" if no reason is given. A working node reports that state after its engine has
   # automatically restarted the swarm component: https://github.com/moby/moby/blob/v28.5.2/daemon/cluster/noderunner.go
   # (cancelReconnect)

@@ -3,6 +3,7 @@ their ports, and whether they have the same version of the engine."""
 
 import socket
 from threading import Thread
+from typing import Optional
 
 from shared.engine import Json, ask
 from shared.pool import Pool
@@ -70,16 +71,21 @@ def closed_ports(name: str, address: str, ports: list[int], question: str) -> li
 
 
 def answers_udp(address: str, port: int, question: str) -> bool:
-    """Returns whether port-responder.sh answers on the host. If nobody has the port, the host's kernel also
-    refuses the question. That does not count, as a firewall may do the same."""
+    return ask_responder(address, port, question) is not None
+
+
+def ask_responder(address: str, port: int, question: str) -> Optional[str]:
+    """Returns the node's name if port-responder.sh answers on the host. If nobody has the port, the host's
+    kernel also refuses the question. That does not count, as a firewall may do the same."""
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as asking:
         asking.settimeout(1)
         try:
             asking.connect((address, port))
             asking.send(question.encode())
             try:
-                return asking.recv(16) == b"!"
+                answer = asking.recv(128)
             except ConnectionRefusedError:
-                return asking.recv(16) == b"!"
+                answer = asking.recv(128)
+            return answer[1:].decode(errors="replace") if answer.startswith(b"!") else None
         except OSError:
-            return False
+            return None

@@ -22,6 +22,7 @@ class Wanted(NamedTuple):
     availability: str
     labels: dict[str, str]
     former_name: str = ""
+    address: str = ""
 
 
 def wanted_spec(spec: Json, wanted: Wanted, role: str, reconcile: str) -> Json:

@@ -7,7 +7,7 @@ answer_port_checks() {
   local -r unit=digitalocean-swarm-ports.service values=${MEMBERSHIP%/*}/port-checks
   mkdir -p "${values%/*}"
   # The arguments are in an environment file, so that the unit file never changes and systemd needs no reload.
-  printf '%s\n' "SCRIPT=$PWD/shared/answer-port-checks.pl" "WORD=digitalocean-swarm $CLUSTER" "PORT=$DATA_PATH_PORT" >"$values"
+  printf '%s\n' "SCRIPT=$PWD/shared/answer-port-checks.pl" "WORD=digitalocean-swarm $CLUSTER" "PORT=$DATA_PATH_PORT" "NODE=$NODE" >"$values"
   [[ -s $UNITS/$unit ]] || cat >"$UNITS/$unit" <<UNIT
 [Unit]
 Description=Answer the first manager, which wants to know whether it reaches the swarm's ports

@@ -6,11 +6,21 @@
 . shared/host.sh
 . shared/expired.sh
 . shared/damaged.sh
+. shared/other-swarm.sh
 . shared/set-aside.sh
 
 # Succeeds if this host has the swarm's state, but its engine cannot start the swarm: the node's certificate has expired, or
 # an earlier recovery was interrupted.
 has_stopped_swarm() { has_expired || { ((GENERATION > 0)) && has_forgotten; }; }
+
+# Fails if the host is new to this Pulumi stack, and works in another swarm, which the recovery would dissolve or take over.
+refuse_foreign_host() {
+  # An earlier attempt has formed the new swarm on this host.
+  [[ ! -e $MEMBERSHIP || $(<"$MEMBERSHIP") != "$GENERATION" ]] || return 0
+  # A Pulumi stack's first update adopts the swarm of its first manager, and recovers that swarm if necessary.
+  [[ $CLUSTER || ($SWARM_STATE == active && $SWARM_MANAGER != true) ]] || return 0
+  refuse_other_swarm
+}
 
 # During recovery from a lost quorum, makes this host leave the old swarm if it has no copy of the swarm's state. That is the
 # case if the host is a worker, if its join never finished, or if its copy is damaged.

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# For join.sh: repairs a host that is not a working member of the swarm, without knowing the cause. It restarts the engine.
-# If that does not help, it sets the swarm folder aside, so that join.sh joins the host as a new node.
-# Besides the input of join.sh, it needs what the managers have just reported:
+# For join.sh: repairs a former member that does not work, without knowing the cause. It first gets the engine to run, and
+# then restarts the engine. If that does not help, it sets the swarm folder aside, so that join.sh joins the host as a new node.
+# Besides the input of join.sh, it needs what the managers have just reported. Without that, it repairs only the engine.
 #   LISTED: this host's entries in the node list, as words "ID:ROLE:works" or "ID:ROLE:down", or the word "nothing".
 #   IS_SPARE: set if the other managers keep a leader without this host.
 #   HAS_MAJORITY: set if most of the program's managers work in the swarm that has reported.
@@ -10,19 +10,26 @@
 #   EARLIEST_TIME, LATEST_TIME: the times between which a right clock is, in seconds since 1970.
 #   UNLOCK_KEY (secret): empty unless autolock is on.
 . shared/host.sh
+. shared/engine-repair.sh
+. shared/other-swarm.sh
 . shared/reach.sh
 . shared/set-aside.sh
 
-# A new manager needs 64 MB for its Raft log.
-NEEDED_KIB=$((100 * 1024))
-
 repair_node() {
   # A host that has not finished its first boot has nothing to repair.
-  [[ $(preparation) == ok ]] || return 0
+  [[ $(preparation) == ok ]] && is_former_member || return 0
   local -r began=$(date +%s)
-  local may_be_starting=''
+  local may_be_starting='' has_failed=''
 
   await_engine
+  if engine_does_not_start; then
+    repair_failed_engine
+  elif [[ $SWARM_STATE ]]; then
+    repair_defect
+  fi
+  enable_engine
+  [[ ${LISTED-} ]] || return 0
+
   ! settles_as_member || return 0
   [[ ($SWARM_STATE && $SWARM_STATE != inactive) || $(ls -A "$(swarm_folder)" 2>/dev/null) ]] || return 0
 
@@ -49,6 +56,42 @@ await_engine() {
 
   local -r age=$(seconds_since_start)
   [[ ! $age ]] || ((age >= WAIT_SECONDS)) || may_be_starting=yes
+}
+
+repair_failed_engine() {
+  local -r error=$(why_engine_failed)
+  has_failed=yes
+  require_sound_host
+  # No other file can help if the swarm component has panicked.
+  if [[ ! $(functions_of_panic) =~ swarmkit|etcd\.io[^[:space:]]*/raft ]]; then
+    say "Docker does not start: $error"
+    may_be_starting=yes
+    starts_after_restart || repair_engine || SWARM_STATE=
+    [[ $SWARM_STATE || ${LISTED-} ]] || fail_unrepaired "Docker has failed: $error"
+  elif [[ ! ${LISTED-} ]]; then
+    refuse_repair "Docker fails on a file in its swarm folder ($error), and no manager has a leader. Follow the advice of 'digitalocean-swarm status'"
+  fi
+}
+
+repair_defect() {
+  local -r defect=$(engine_defect "$(data_root)")
+  [[ $defect ]] || return 0
+  require_sound_host
+  # The other managers may be repaired at the same time. The only manager has no quorum to lose.
+  [[ " ${LISTED-} " != *:manager:works\ * || ! $WORKING_MANAGERS ]] ||
+    refuse_repair "the swarm still counts on this manager, although Docker $defect. Follow the advice of 'digitalocean-swarm status'"
+
+  say "Docker $defect"
+  may_be_starting=yes
+  starts_after_restart || repair_engine || fail_unrepaired "Docker $defect"
+}
+
+# A restart of containerd may be all that Docker needs. Any set of files would seem to help then.
+starts_after_restart() { stop_with_containerd && starts_and_works; }
+
+require_sound_host() {
+  local -r fault=$(host_fault)
+  [[ ! $fault ]] || refuse_repair "$fault. Follow the advice of 'digitalocean-swarm status'"
 }
 
 engine_responds() {
@@ -118,11 +161,11 @@ unlock_if_locked() {
 
 # Fails unless the host has shown that it could join again.
 require_way_back() {
-  local manager free_kib free_inodes
+  local manager
   [[ $IS_SPARE && $WORKING_MANAGERS ]] ||
     refuse_repair "the other managers might lose their leader without this manager. Follow the advice of 'digitalocean-swarm status'"
   # IS_SPARE counts on the managers that work, so several of them must not be repaired at the same time.
-  [[ $SWARM_STATE || " $LISTED " != *:manager:works\ * ]] || engine_has_failed ||
+  [[ $SWARM_STATE || $has_failed || " $LISTED " != *:manager:works\ * ]] ||
     refuse_repair "the swarm still counts on this manager, although its engine does not respond. Follow the advice of 'digitalocean-swarm status'"
   [[ $HAS_MAJORITY || $SWARM_MANAGER != true || $LISTED != nothing ]] ||
     refuse_repair "the managers at $WORKING_MANAGERS do not know this manager, and are a minority, whose state may be older. To keep their swarm, run 'docker swarm leave --force' on this host. To keep this host's swarm, run that command on those managers, and raise swarm.generation by one"
@@ -137,10 +180,7 @@ require_way_back() {
   ((began >= EARLIEST_TIME && began <= LATEST_TIME)) ||
     refuse_repair "its clock differs from the managers' clocks, so a new certificate may not be valid. Check 'timedatectl' on this host and on the managers"
 
-  local -r root=$(dirname "$(swarm_folder)")
-  read -r free_kib free_inodes < <(df --output=avail,ipcent "$root" | tail -n 1)
-  [[ $free_kib -ge $NEEDED_KIB && $free_inodes != 100% ]] ||
-    refuse_repair "the disk of $root is full. Follow the advice of 'digitalocean-swarm status'"
+  require_sound_host
 }
 
 # Succeeds if a firewall or the network keeps the other managers from this manager's port. A host whose Docker is down

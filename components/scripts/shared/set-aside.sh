@@ -2,15 +2,10 @@
 # Takes a host out of its swarm by renaming Docker's swarm folder. Unlike `docker swarm leave`, that works whatever is
 # wrong with the engine, and deletes nothing. The volumes are in another folder.
 . shared/host.sh
+. shared/engine-repair.sh
 
 # Set once the containers' files outside volumes are saved, so that Docker may delete the containers.
 ARE_FILES_SAVED=
-
-swarm_folder() {
-  local root=''
-  [[ ! $SWARM_STATE ]] || root=$(swarm_field .DockerRootDir) || true
-  echo "${root:-$(configured_data_root)}/swarm"
-}
 
 task_containers() { timeout 30 docker ps --all --quiet --filter label=com.docker.swarm.task.id 2>/dev/null; }
 
@@ -27,34 +22,28 @@ save_before_restart() {
 set_state_aside() {
   local -r folder=$(swarm_folder)
   local -r kept=$folder.damaged-$(date --utc +%Y%m%dT%H%M%SZ)
-  stop_engine
+  if [[ $ARE_FILES_SAVED ]]; then stop_engine; else kill_engine; fi
   [[ ! -e $folder ]] || mv "$folder" "$kept" || fail "could not rename $folder, and Docker is stopped. Fix that error, then run 'pulumi up' again"
-  restart_engine || put_back "$folder" "$kept"
+  restart_engine || restart_without_more_files "$folder" "$kept"
   [[ ! -e $kept ]] || say "note: the host has left its swarm, and keeps its volumes. Its former swarm folder is kept as $kept"
 
   if [[ $ARE_FILES_SAVED ]]; then remove_task_containers; else keep_task_containers; fi
 }
 
-stop_engine() {
-  # An engine that shuts down may delete the containers of its tasks. The kill fails harmlessly if no engine runs.
-  [[ $ARE_FILES_SAVED ]] || systemctl kill --signal=SIGKILL docker.service 2>/dev/null || true
-  # Otherwise any request would start the engine again. Not every host has this unit.
-  systemctl stop docker.socket 2>/dev/null || true
-  systemctl stop docker.service
-}
-
-# put_back FOLDER KEPT: undoes the renaming, because the swarm folder is not what keeps Docker from starting.
-put_back() {
+# restart_without_more_files FOLDER KEPT: repairs an engine that fails even without its swarm folder, because a power cut
+# can damage several files. If that does not help, it puts the swarm folder back, and fails.
+restart_without_more_files() {
   local -r error=$(why_engine_failed)
-  stop_engine
+  SWARM_STATE=
+  OBSTACLE=$(host_fault)
+  [[ ! $OBSTACLE ]] && repair_engine && return
+
+  kill_engine
   if [[ -e $2 ]]; then
     rm -rf "$1"
     mv "$2" "$1"
   fi
-  allow_start
-  # This leaves the unit as it was found: failed, and with Docker's error in its journal.
-  systemctl start --no-block docker.service 2>/dev/null || true
-  fail "Docker has failed, even without its swarm folder, so the node keeps its state: $error. See 'Docker has failed' in docs/troubleshooting.md"
+  fail_unrepaired "Docker has failed, even without its swarm folder: $error"
 }
 
 # The new node does not know the former node's containers, and would never remove them.

@@ -240,6 +240,11 @@ export class SwarmContext {
     return this.connections.toNode(node);
   }
 
+  /** Resolves once a node's host has the scripts. */
+  public async uploadTo(node: SwarmNode): Promise<void> {
+    await known(this.copies.get(node)?.apply(resources => pulumi.all(resources.map(({ urn }) => urn))));
+  }
+
   /** Returns the connection to the chosen manager, once that manager has the scripts. */
   private toChosen(
     { position }: ChosenManager,
@@ -247,8 +252,7 @@ export class SwarmContext {
   ): pulumi.Output<Connection> {
     const connections = pulumi.all(this.managers.map(node => this.connections.toNode(node, seconds)));
     return pulumi.all([position, connections]).apply(async ([index, all]) => {
-      const uploads = this.copies.get(this.managers[index] ?? this.firstManager);
-      await known(uploads?.apply(resources => pulumi.all(resources.map(({ urn }) => urn))));
+      await this.uploadTo(this.managers[index] ?? this.firstManager);
       return all[index] ?? assert.fail();
     });
   }

@@ -10,7 +10,7 @@ export interface ServerFiles {
   readonly KEY: string;
 }
 
-/** What the managers have reported about a host. shared/repair.sh explains these values, and does nothing without them. */
+/** What the managers have reported about a host. shared/repair.sh explains these values. */
 export interface RepairFacts {
   readonly LISTED: string;
   readonly IS_SPARE: "true" | "";
@@ -21,6 +21,12 @@ export interface RepairFacts {
   readonly LATEST_TIME: number;
   /** Secret. */
   readonly UNLOCK_KEY: string;
+}
+
+/** The input of shared/other-swarm.sh. */
+interface Provenance {
+  readonly CLUSTER: string;
+  readonly IS_FORMER_MEMBER: "true" | "";
 }
 
 /** A description of a node's disks, as input for `record-data.py`. */
@@ -50,11 +56,13 @@ export interface RosterEntry {
   readonly labels: Readonly<Record<string, string>>;
   /** The node's previous name. Omitted unless its pool was renamed. */
   readonly former_name?: string;
+  /** The IP address that a manager advertises. Omitted for a worker. */
+  readonly address?: string;
 }
 
 /** The parameters of each script, apart from the node's name. The comment at the top of each script explains them. */
 export interface Inputs {
-  readonly bootstrap: {
+  readonly bootstrap: Provenance & {
     readonly ADVERTISE: string;
     readonly LISTEN: string;
     readonly DATA_PATH: string;
@@ -89,9 +97,9 @@ export interface Inputs {
     readonly AWAITS_CA: boolean;
   };
   readonly "unlock-key": { readonly CLUSTER: string; readonly ROTATION: number };
-  readonly join: {
-    readonly CLUSTER: string;
+  readonly join: Provenance & {
     readonly ROLE: Role;
+    readonly AVAILABILITY: Availability;
     readonly MANAGERS: string;
     /** Secret. */
     readonly TOKEN: string;
@@ -109,6 +117,12 @@ export interface Inputs {
     readonly TUNNEL_ADDRESS?: string;
     readonly PATHS?: string;
   } & Partial<ServerFiles & RepairFacts>;
+  readonly "repair-node": Provenance & {
+    readonly IS_FIRST: "true" | "";
+    readonly IS_REPAIR: "true" | "";
+    readonly ADVERTISE: string;
+    readonly BOOT_SECONDS: number;
+  } & Partial<RepairFacts>;
   readonly "image-cleanup": { readonly IMAGE_DAYS: number };
   readonly "log-retention": { readonly LOG_DAYS: number };
   readonly "image-store": { readonly ROLE: string; readonly ADDRESS: string; readonly STORE_PORT: number };
@@ -262,6 +276,7 @@ const INTERPRETERS: Readonly<Record<ScriptName, "bash" | "python3">> = {
   rotate: "python3",
   "unlock-key": "python3",
   join: "bash",
+  "repair-node": "bash",
   "image-cleanup": "bash",
   "log-retention": "bash",
   "image-store": "bash",

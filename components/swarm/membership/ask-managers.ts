@@ -16,8 +16,10 @@ import type { ListedNode } from "./members";
 /** members.py waits up to four times, and the engine needs up to 30 s to say that it has no leader. */
 const SURVEY_SECONDS = 4 * BOUNDS.WAIT_SECONDS + 90;
 const STATE_SECONDS = 60;
+/** A demotion waits for a leader, for the change, and for the node to become a worker. */
+const DEMOTION_SECONDS = 7 * BOUNDS.WAIT_SECONDS;
 const TOKEN_SECONDS = 15;
-/** How often the logins are tried while none succeeds. The same update may have opened the firewall a moment ago. */
+/** How often a login is tried that is needed. The same update may have opened the firewall a moment ago. */
 const LOGIN_ROUNDS = 4;
 const PAUSE_MS = 5000;
 
@@ -55,6 +57,16 @@ export interface Failure {
   readonly isUnreachable: boolean;
 }
 
+/** Returns a line for each failure, to follow a colon. */
+export const listFailures = (failures: readonly Failure[]): string =>
+  failures.map(({ name, reason }) => `\n  - ${name}: ${reason}`).join("");
+
+/** Returns the question that runs a Python module of the scripts, whichever version of the scripts the host has. */
+const runModule = (module: string, values: object): Pick<Question<unknown>, "command" | "stdin"> => ({
+  command: `python3 -BIS -c ${quote(`${IMPORTER}\nimport ${module}`)} swarm`,
+  stdin: `${packModules(module)}\n${JSON.stringify(values)}`,
+});
+
 /**
  * Returns the report of a manager that has a leader, or else each manager's error.
  *
@@ -68,9 +80,11 @@ export async function surveySwarm(
   clusterId: string,
   isRepair = false,
 ): Promise<Survey | Failure[]> {
+  const { command, stdin } = runModule("members", { cluster: clusterId, is_repair: isRepair });
   const question = {
-    command: `python3 -BIS -c ${quote(`${IMPORTER}\nimport members`)} swarm`,
-    stdin: `${packModules("members")}\n${JSON.stringify({ cluster: clusterId, is_repair: isRepair })}`,
+    // members.py would wait a minute for an engine that systemd has given up on.
+    command: `sh -c ${quote(`[ "$(systemctl is-failed docker.service)" != failed ] || { echo Docker has failed >&2; exit 1; }; exec ${command}`)}`,
+    stdin,
     seconds: SURVEY_SECONDS,
     isDecisive: (survey: Survey) => hasMajority(survey, managers.length),
   };
@@ -80,6 +94,25 @@ export async function surveySwarm(
     (a, b) => workingManagers(b).length - workingManagers(a).length,
   );
   return best ?? failures;
+}
+
+/** Lets the first of some working managers demote lost managers. Returns each manager's error if none of them can. */
+export async function demoteManagers(
+  managers: readonly ManagerLogin[],
+  clusterId: string,
+  ids: readonly string[],
+): Promise<Failure[]> {
+  const question = {
+    ...runModule("demote_managers", { cluster: clusterId, ids }),
+    seconds: DEMOTION_SECONDS,
+  };
+  const failures: Failure[] = [];
+  for (const manager of managers) {
+    const result = await askAll([manager], question);
+    if (result.responses.size > 0) return [];
+    failures.push(...result.failures);
+  }
+  return failures;
 }
 
 /** Returns the swarm's join tokens, or `undefined` if no manager reports them at the first attempt. Secret. */
@@ -112,10 +145,14 @@ export interface EngineState {
   readonly error: string;
 }
 
-/** Returns the state of each manager's engine, by the manager's name. A host that refuses the login has no entry. */
-export async function engineStates(
-  managers: readonly ManagerLogin[],
-): Promise<ReadonlyMap<string, EngineState>> {
+/** The states of the managers' engines by the manager's name, and the managers that could not be asked. */
+export interface EngineStates {
+  readonly states: ReadonlyMap<string, EngineState>;
+  readonly failures: readonly Failure[];
+}
+
+/** Asks each manager for the state of its engine. */
+export async function engineStates(managers: readonly ManagerLogin[]): Promise<EngineStates> {
   const format =
     '{{with .Swarm}}{"isManager":{{.ControlAvailable}},"clusterId":"{{with .Cluster}}{{.ID}}{{end}}",' +
     '"state":"{{.LocalNodeState}}","error":{{json .Error}} }{{end}}';
@@ -125,12 +162,16 @@ export async function engineStates(
     state: "",
     error: "",
   } satisfies EngineState);
-  const { responses } = await askAll<EngineState>(managers, {
-    command: `timeout ${STATE_SECONDS} docker info --format ${quote(format)} || echo ${quote(silent)}`,
-    stdin: "",
-    seconds: 2 * STATE_SECONDS,
-  });
-  return responses;
+  // `docker info` prints default values if no engine responds.
+  const ask = `state=$(timeout ${STATE_SECONDS} docker info --format ${quote(format)}) || state=${quote(silent)}; printf '%s\\n' "$state"`;
+  const question = { command: `sh -c ${quote(ask)}`, stdin: "", seconds: 2 * STATE_SECONDS };
+
+  // Every manager's response matters, so each login is repeated by itself.
+  const results = await Promise.all(managers.map(manager => askAll<EngineState>([manager], question)));
+  return {
+    states: new Map(results.flatMap(({ responses }) => [...responses])),
+    failures: results.flatMap(({ failures }) => failures),
+  };
 }
 
 interface Question<Response> {

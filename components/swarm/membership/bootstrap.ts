@@ -2,6 +2,7 @@ import * as assert from "node:assert/strict";
 
 import * as pulumi from "@pulumi/pulumi";
 
+import { lastOutput } from "../../last-state/outputs";
 import type { HostFacts, Role } from "../../nodes/node";
 import type { Run, SwarmContext } from "../commands/context";
 import { relayWarnings, resultOf } from "../commands/result";
@@ -9,6 +10,7 @@ import { BOUNDS, input, type Inputs } from "../commands/script";
 import type { SwarmSettings } from "../resolve";
 import { digest, NO_SOFTWARE, poolDaemonHashes, type SoftwareChange } from "../updates/software";
 import { engineAddresses } from "./addresses";
+import { isFormerMember } from "./joined-hosts";
 import { recoveryPosition } from "./recovery-host";
 
 /**
@@ -52,8 +54,8 @@ const RESTORE_SECONDS = 900;
  */
 export function initSwarm(context: SwarmContext, change?: SoftwareChange): Initialised {
   const { settings, args } = context;
-  const { on, about, host, others } =
-    settings.generation > 0 ? recoveryTarget(context) : firstTarget(context);
+  const target = settings.generation > 0 ? recoveryTarget(context) : firstTarget(context);
+  const { on, about, host } = target;
 
   const command = context.run(
     {
@@ -61,7 +63,7 @@ export function initSwarm(context: SwarmContext, change?: SoftwareChange): Initi
       script: "bootstrap",
       about,
       on,
-      stdin: bootstrapInput(context, host, others, reportInput(settings, host, change)),
+      stdin: bootstrapInput(context, target, reportInput(settings, host, change)),
       // The time limit allows for up to four waits in the script: for the engine to load its swarm state, for a leader,
       // for a leader again if this host became the only manager, and for the report.
       seconds:
@@ -83,10 +85,12 @@ interface Target extends Pick<Run, "on" | "about"> {
   readonly host: pulumi.Output<HostFacts>;
   /** The addresses at which an earlier swarm may still run, as bootstrap.sh expects them. */
   readonly others: pulumi.Input<string>;
+  /** Whether a recovery may take the host out of whatever swarm it is in. */
+  readonly isFormer: pulumi.Input<boolean>;
 }
 
 function firstTarget({ firstManager }: SwarmContext): Target {
-  return { on: firstManager, about: firstManager.name, host: firstManager.host, others: "" };
+  return { on: firstManager, about: firstManager.name, host: firstManager.host, others: "", isFormer: false };
 }
 
 /**
@@ -109,19 +113,20 @@ function recoveryTarget(context: SwarmContext): Target {
         ...(settings.listen === "any" ? [`- ${control}:${settings.ports.listen}`] : []),
       ].join("\n"),
     );
-  return { on: { position }, about: chosen.name, host: chosen.facts, others };
+  const isFormer = position.apply(index => isFormerMember(context, managers[index] ?? assert.fail()));
+  return { on: { position }, about: chosen.name, host: chosen.facts, others, isFormer };
 }
 
 /** Returns the input of bootstrap.sh. Secret, if the swarm is restored from a backup. */
 function bootstrapInput(
-  { settings, args }: SwarmContext,
-  host: Target["host"],
-  others: Target["others"],
+  { settings, args, namePrefix }: SwarmContext,
+  { host, others, isFormer }: Target,
   report: pulumi.Output<string>,
 ): pulumi.Output<string> {
+  const lastId = lastOutput("Swarm", namePrefix, "clusterId").then(id => (typeof id === "string" ? id : ""));
   return pulumi
-    .all([host, others, settings.addressPools, args.backup?.restore, report])
-    .apply(([facts, OTHERS, pools, backup, REPORT]) => {
+    .all([host, others, settings.addressPools, args.backup?.restore, report, lastId, isFormer])
+    .apply(([facts, OTHERS, pools, backup, REPORT, CLUSTER, isFormerHost]) => {
       const { advertise, listen, dataPath } = engineAddresses(facts, settings);
       const addresses = { ADVERTISE: advertise, LISTEN: listen, DATA_PATH: dataPath };
       return input({
@@ -132,6 +137,8 @@ function bootstrapInput(
         INGRESS_SIZE: settings.ingressSize,
         BOOT_SECONDS: settings.timeouts.boot,
         GENERATION: settings.generation,
+        CLUSTER,
+        IS_FORMER_MEMBER: isFormerHost ? "true" : "",
         OTHERS,
         RESTORE: backup ? input({ ...addresses, ...backup } satisfies Inputs["restore-backup"]) : "",
         REPORT,

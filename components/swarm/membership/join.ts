@@ -12,8 +12,10 @@ import { engineAddresses, tunnelAddress } from "./addresses";
 import { type Survey, workingManagers } from "./ask-managers";
 import type { Bootstrap, JoinTokens } from "./bootstrap";
 import { assignToFirstManager } from "./control-endpoint";
+import { isFormerMember } from "./joined-hosts";
 import { repairFacts } from "./repair-facts";
-import { mayRepair, surveyBeforeJoins } from "./survey";
+import { mayRepair, REPAIR_SECONDS } from "./repair-host";
+import { surveyBeforeJoins } from "./survey";
 
 /** A node, and the Command that joined it to the swarm. */
 export interface Member {
@@ -51,9 +53,6 @@ interface JoinDetails {
   /** Certificates and key for a manager's Docker API. The engine starts serving the API before the host joins. Secret. */
   readonly server?: pulumi.Output<ServerFiles>;
 }
-
-/** The time for a repair to restart the engine twice, and to save the containers' files. */
-const REPAIR_SECONDS = 1800;
 
 /**
  * Joins all hosts to the swarm, and points the control endpoint to the first manager.
@@ -94,15 +93,17 @@ function join(context: SwarmContext, node: SwarmNode, details: JoinDetails): Mem
   const isFirst = node === context.firstManager;
 
   const stdin = pulumi
-    .all([admission, node.host, details.survey, server])
-    .apply(([{ clusterId, tokens, peers }, facts, survey, files]) => {
+    .all([admission, node.host, details.survey, server, node.availability, isFormerMember(context, node)])
+    .apply(([{ clusterId, tokens, peers }, facts, survey, files, availability, isFormer]) => {
       const engine = engineAddresses(facts, settings);
       const managers = new Set([...(survey ? workingManagers(survey) : []), ...peers]);
       managers.delete(engine.advertise);
       const host = { name: node.name, hostname: facts.hostname, address: engine.advertise };
       return input({
         CLUSTER: clusterId,
+        IS_FORMER_MEMBER: isFormer ? "true" : "",
         ROLE: node.role,
+        AVAILABILITY: availability,
         IS_FIRST: isFirst ? "true" : "",
         MANAGERS: [...managers].join(" "),
         // The further managers join as workers, and are promoted afterwards, because hosts that join as managers at the

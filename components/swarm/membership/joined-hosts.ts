@@ -1,6 +1,6 @@
 /** Finds the hosts that were in the swarm before this update, and their logins. */
 import { known } from "../../common/run";
-import type { SwarmNode } from "../../nodes/node";
+import { loginAddress, type SwarmNode } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
 import type { ManagerLogin } from "./ask-managers";
 
@@ -8,6 +8,24 @@ import type { ManagerLogin } from "./ask-managers";
 export async function hasJoined({ last }: SwarmContext, { name, identity }: SwarmNode): Promise<boolean> {
   const { join } = (await last).node(name);
   return join !== undefined && join.identity === (await known(identity));
+}
+
+/** Returns the managers whose present hosts have joined in an earlier update. */
+export async function joinedManagers(context: SwarmContext): Promise<SwarmNode[]> {
+  const haveJoined = await Promise.all(context.managers.map(node => hasJoined(context, node)));
+  return context.managers.filter((_, position) => haveJoined[position]);
+}
+
+/**
+ * Returns whether a node's host may be taken out of whatever swarm it is in, because this Pulumi stack has joined or has
+ * created that host. An own host's `identity` may be only its name, so a changed address counts as another host.
+ */
+export async function isFormerMember(context: SwarmContext, node: SwarmNode): Promise<boolean> {
+  if (context.args.cluster) return true;
+
+  const host = await known(node.host);
+  const { join } = (await context.last).node(node.name);
+  return (await hasJoined(context, node)) && host !== undefined && join?.host === loginAddress(host);
 }
 
 /** Returns the logins of some managers, without those whose droplets Pulumi has skipped. */

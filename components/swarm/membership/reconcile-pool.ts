@@ -4,9 +4,11 @@ import * as pulumi from "@pulumi/pulumi";
 import { map } from "../../common/reader";
 import type { NodeOutput, Role } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
+import { stdoutOf } from "../commands/result";
 import { BOUNDS, input, type Inputs, type RosterEntry, type SwarmWide } from "../commands/script";
 import { reusableLegacyStdin } from "../released-states";
 import type { SwarmSettings } from "../resolve";
+import { engineAddresses } from "./addresses";
 import type { Joined, Member } from "./join";
 import { warnOfWrongRoles } from "./roles";
 
@@ -69,9 +71,11 @@ function reconcilePool(
   const { settings } = context;
   const swarmSettings =
     role === "manager" ? map(settings.externalCas, urls => swarmWideParameters(settings, urls)) : {};
-  const roster = members.map(({ node: { name, labels, availability, formerName }, id }) =>
-    pulumi.output({ name, labels, availability, id, former_name: formerName }),
-  );
+  const roster = members.map(member => {
+    const { name, labels, availability, formerName } = member.node;
+    const address = role === "manager" ? advertisedAddress(context, member) : undefined;
+    return pulumi.output({ name, labels, availability, id: member.id, former_name: formerName, address });
+  });
 
   const parameters = pulumi.all([clusterId, pulumi.all(roster), swarmSettings]).apply(
     ([CLUSTER, entries, swarmSettings]) =>
@@ -105,6 +109,20 @@ function reconcilePool(
     },
     { dependsOn: [firstManagerJoined] },
   );
+}
+
+/**
+ * Returns the IP address that a node's engine advertises, which a later edit of the program does not change. Up to version
+ * 0.12.0, join.sh has not reported that address. A droplet's address needs no check then, because DigitalOcean has given it.
+ */
+function advertisedAddress(
+  { args, settings }: SwarmContext,
+  { node, joined }: Member,
+): pulumi.Output<string | undefined> {
+  return pulumi.all([stdoutOf(joined), node.host]).apply(([stdout, host]) => {
+    const configured = engineAddresses(host, settings).advertise.replace(/:\d+$/, "");
+    return /^advertises: ([^\s-]+)$/m.exec(stdout)?.[1] ?? (args.cluster ? undefined : configured);
+  });
 }
 
 /**
@@ -148,7 +166,7 @@ function swarmWideParameters(settings: SwarmSettings, externalCas: readonly stri
  * rerun the Command.
  */
 export function rosterOf(entries: readonly RosterEntry[]): readonly RosterEntry[] {
-  return entries.map(({ id, name, availability, labels, former_name }) => {
+  return entries.map(({ id, name, availability, labels, former_name, address }) => {
     const sorted = Object.entries(labels).sort(([key], [other]) => (key < other ? -1 : 1));
     return {
       id,
@@ -156,6 +174,7 @@ export function rosterOf(entries: readonly RosterEntry[]): readonly RosterEntry[
       availability,
       labels: Object.fromEntries(sorted),
       ...(former_name ? { former_name } : {}),
+      ...(address ? { address } : {}),
     };
   });
 }

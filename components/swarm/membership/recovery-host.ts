@@ -5,8 +5,8 @@ import { UserError } from "../../common/errors";
 import { lastOutput } from "../../last-state/outputs";
 import { surroundings } from "../../surroundings/surroundings";
 import type { SwarmContext } from "../commands/context";
-import { type EngineState, engineStates } from "./ask-managers";
-import { hasJoined, loginsOf } from "./joined-hosts";
+import { type EngineState, type EngineStates, engineStates, listFailures } from "./ask-managers";
+import { joinedManagers, loginsOf } from "./joined-hosts";
 
 /**
  * Returns the position, among the managers, of the manager that recovers the swarm. That is the first
@@ -14,19 +14,21 @@ import { hasJoined, loginsOf } from "./joined-hosts";
  * is unknown there.
  */
 export function recoveryPosition(context: SwarmContext): pulumi.Output<number> {
-  const { managers, settings, namePrefix } = context;
+  const { managers, firstManager, settings, namePrefix, args } = context;
 
   const choose = async (): Promise<number | typeof pulumi.unknown> => {
     const { generations } = await context.last;
     if (generations.includes(settings.generation) || !surroundings().reachesHosts) return 0;
 
-    const haveJoined = await Promise.all(managers.map(node => hasJoined(context, node)));
-    if (!haveJoined.includes(true, 1)) return 0;
+    const survivors = await joinedManagers(context);
+    if (survivors.every(node => node === firstManager)) return 0;
     if (pulumi.runtime.isDryRun()) return pulumi.unknown;
 
-    const survivors = managers.filter((_, position) => haveJoined[position]);
+    const { states, failures } = await engineStates(await loginsOf(context, survivors));
+    // bootstrap.sh checks the first manager itself.
+    const unasked = failures.filter(({ name }) => name !== firstManager.name);
     const clusterId = await lastOutput("Swarm", namePrefix, "clusterId");
-    const chosen = managerWithState(await engineStates(await loginsOf(context, survivors)), clusterId);
+    const chosen = managerWithState({ states, failures: unasked }, clusterId, args.cluster !== undefined);
     const position = managers.findIndex(({ name }) => name === chosen);
     return Math.max(position, 0);
   };
@@ -37,11 +39,13 @@ export function recoveryPosition(context: SwarmContext): pulumi.Output<number> {
  * Returns the name of the first manager that can recover the swarm, or `undefined` if none has the swarm's state.
  *
  * @param clusterId - The ID of the swarm that is to be recovered. A manager with the leader of another swarm is passed over.
+ * @param areDroplets - Whether the managers are the droplets of a `SwarmCluster`.
  * @throws UserError if a new swarm might replace a state that is intact.
  */
 export function managerWithState(
-  states: ReadonlyMap<string, EngineState>,
+  { states, failures }: EngineStates,
   clusterId: unknown,
+  areDroplets: boolean,
 ): string | undefined {
   const firstWith = (condition: (engine: EngineState) => boolean) =>
     [...states].find(([, engine]) => condition(engine))?.[0];
@@ -61,7 +65,16 @@ export function managerWithState(
   const silent = firstWith(({ state }) => state === "");
   if (silent)
     throw new UserError(
-      `no new swarm was created, because Docker does not respond on ${silent}, which may have the swarm's state. See "Docker has failed" in docs/troubleshooting.md, and then run \`pulumi up\` again`,
+      `no new swarm was created, because Docker does not respond on ${silent}, which may have the swarm's state. Set \`swarm.generation\` back, and see "Docker has failed" in docs/troubleshooting.md`,
+    );
+
+  const giveUp = areDroplets
+    ? "copy the data off its disk, delete its droplet, and run `pulumi up --refresh`"
+    : "remove it from `nodes`, or change its `identity` once you have rebuilt its host";
+  if (failures.length > 0)
+    throw new UserError(
+      `no new swarm was created, because these managers may have the swarm's state, and this machine's \`ssh\` could not ask them:${listFailures(failures)}\n` +
+        `Check that OpenSSH's client is installed, and that those hosts are on and accept the login. Then run \`pulumi up\` again. If a manager is permanently lost, ${giveUp}`,
     );
   return undefined;
 }

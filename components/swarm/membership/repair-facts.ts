@@ -3,7 +3,7 @@ import type { RepairFacts } from "../commands/script";
 import { hasMajority, type Survey, workingManagers } from "./ask-managers";
 import { MAX_CLOCK_DIFFERENCE_SECONDS } from "./members";
 
-interface Host {
+export interface Host {
   /** The node's name in the program. */
   readonly name: string;
   readonly hostname: string;

@@ -8,9 +8,11 @@ import type { SwarmNode } from "../../nodes/node";
 import { surroundings } from "../../surroundings/surroundings";
 import type { SwarmContext } from "../commands/context";
 import { rejoinTriggerOf } from "../released-states";
-import { type Failure, type Survey, surveySwarm } from "./ask-managers";
+import { type Failure, listFailures, type Survey, surveySwarm } from "./ask-managers";
+import { demoteDeadPredecessors, repairEngines } from "./before-join";
 import type { Bootstrap } from "./bootstrap";
 import { hasJoined, hostsToAsk } from "./joined-hosts";
+import { mayRepair } from "./repair-host";
 
 /**
  * Returns whether this update forms the swarm for the first time. The report of the initialisation then has the current
@@ -22,11 +24,6 @@ export async function isFirstUpdate({ last, settings, args, isNew }: SwarmContex
   return !mayRepair(settings) || ((await known(isNew)) ?? true);
 }
 
-/** Only `generation` or `reconcile` can take a host out of its swarm. */
-export function mayRepair({ generation, reconcile }: SwarmContext["settings"]): boolean {
-  return generation > 0 || reconcile !== "";
-}
-
 /**
  * Returns what the managers report for a node's join. The result is `undefined` if this update does not run that join, if
  * the swarm is new, or if no manager has responded. A preview does not ask, so its result is unknown. Secret.
@@ -35,7 +32,8 @@ export type SurveyFor = (node: SwarmNode) => pulumi.Output<Survey | undefined>;
 
 /**
  * Asks the managers for the nodes and the join tokens, once, as soon as this update runs any join in an existing swarm.
- * The report is not stored, so each attempt acts on present facts.
+ * The report is not stored, so each attempt acts on present facts. The first manager gets the report only when no dead
+ * predecessor votes any more.
  */
 export function surveyBeforeJoins(context: SwarmContext, bootstrapped: pulumi.Output<Bootstrap>): SurveyFor {
   let survey: ReturnType<typeof takeSurvey> | undefined;
@@ -45,8 +43,14 @@ export function surveyBeforeJoins(context: SwarmContext, bootstrapped: pulumi.Ou
     if (!surroundings().reachesHosts || (await isFirstUpdate(context))) return undefined;
     if ((await hasJoined(context, node)) && !(await mustJoinAgain(context, node))) return undefined;
 
-    survey ??= takeSurvey(context, bootstrapped);
-    return survey;
+    const report = await known(bootstrapped);
+    if (pulumi.runtime.isDryRun() || !report) return pulumi.unknown;
+
+    survey ??= takeSurvey(context, report);
+    const result = await survey;
+    if (result && node === context.firstManager)
+      await demoteDeadPredecessors(context, result, report.clusterId);
+    return result;
   };
   return node => pulumi.secret(surveyFor(node)) as pulumi.Output<Survey | undefined>;
 }
@@ -54,14 +58,14 @@ export function surveyBeforeJoins(context: SwarmContext, bootstrapped: pulumi.Ou
 /** @throws UserError if `generation` or `reconcile` has changed, and no manager has a leader. */
 async function takeSurvey(
   context: SwarmContext,
-  bootstrapped: pulumi.Output<Bootstrap>,
-): Promise<Survey | typeof pulumi.unknown | undefined> {
-  const report = await known(bootstrapped);
-  if (pulumi.runtime.isDryRun() || !report) return pulumi.unknown;
-
+  { hostname, clusterId }: Bootstrap,
+): Promise<Survey | undefined> {
   const repeats = await Promise.all(context.args.nodes.map(node => mustJoinAgain(context, node)));
   const isRepair = repeats.includes(true) && mayRepair(context.settings);
-  const result = await surveySwarm(await hostsToAsk(context, report.hostname), report.clusterId, isRepair);
+  const ask = async () => surveySwarm(await hostsToAsk(context, hostname), clusterId, isRepair);
+
+  let result = await ask();
+  if (Array.isArray(result) && isRepair && (await repairEngines(context, clusterId))) result = await ask();
   if (!Array.isArray(result)) return result;
   if (isRepair) throw new UserError(noRepairError(result));
 
@@ -76,22 +80,19 @@ async function mustJoinAgain({ last, settings }: SwarmContext, { name }: SwarmNo
   return join !== undefined && join.rejoinTrigger !== rejoinTriggerOf(settings);
 }
 
-const listOf = (failures: readonly Failure[]): string =>
-  failures.map(({ name, reason }) => `\n  - ${name}: ${reason}`).join("");
-
 function noRepairError(failures: readonly Failure[]): string {
   if (failures.every(({ isUnreachable }) => isUnreachable))
     return (
-      `no node was repaired or restarted, because this machine's \`ssh\` could not log in to any manager:${listOf(failures)}\n` +
+      `no node was repaired or restarted, because this machine's \`ssh\` could not log in to any manager:${listFailures(failures)}\n` +
       "Check that OpenSSH's client is installed, and run `digitalocean-swarm status`"
     );
   return (
-    `no node was repaired or restarted, because no manager has reported a leader:${listOf(failures)}\n` +
+    `no node was restarted or taken out of the swarm, because no manager has reported a leader:${listFailures(failures)}\n` +
     "Run `digitalocean-swarm status`, and bring back more than half of the managers. " +
     'If that is not possible, follow "The quorum is lost" in docs/recovery.md'
   );
 }
 
 function lastTokensWarning(failures: readonly Failure[]): string {
-  return `new nodes use the join tokens of the last update, because no manager has reported the current tokens:${listOf(failures)}`;
+  return `new nodes use the join tokens of the last update, because no manager has reported the current tokens:${listFailures(failures)}`;
 }

@@ -22,6 +22,8 @@ export const BOOTSTRAP: Inputs["bootstrap"] = {
   INGRESS_SIZE: 20,
   BOOT_SECONDS: 1,
   GENERATION: 0,
+  CLUSTER: "the-cluster",
+  IS_FORMER_MEMBER: "true",
   OTHERS: "",
   RESTORE: "",
   REPORT: input(REPORT),

@@ -47,6 +47,9 @@ export function docker(engine: FakeEngine, args: readonly string[], input: strin
     return `${Status.State} ${ManagerStatus?.Reachability}\n`;
   }
   if (line.startsWith("ps --all --quiet --filter")) return "";
+  if (line === "ps --all --format {{.Names}}") return lines(engine.taskContainers);
+  if (line.startsWith("create --pull never")) return "the-check\n";
+  if (line === "rm the-check") return "";
   if (line.startsWith("image inspect")) return "";
   if (line === "node ls --quiet") return lines([...engine.nodes.keys()]);
   if (line === "node ls --format {{.Status}} {{.ManagerStatus}}")
@@ -73,7 +76,14 @@ function info(engine: FakeEngine, view: string): string {
   if (engine.down) throw refuse("Cannot connect to the Docker daemon");
   const { state, manager, nodeId, error, root, hasLeader, swarm } = engine;
   if (view.startsWith("{{if .ID}}{{with .Swarm}}"))
-    return [state, manager, nodeId || "-", (manager && hasLeader && swarm.ID) || "-", error].join(" ");
+    return [
+      state,
+      manager,
+      nodeId || "-",
+      (manager && hasLeader && swarm.ID) || "-",
+      "10.110.0.60",
+      error,
+    ].join(" ");
   if (view.includes("{{println .NodeID .Addr}}"))
     return lines(engine.voters.map(({ NodeID, Addr }) => `${NodeID} ${Addr}`));
   if (view.startsWith("{{range .Swarm.RemoteManagers}}"))

@@ -93,6 +93,9 @@ export class FakeHost {
     for (const fake of ["docker", "curl", "systemctl"]) this.install(fake, fake);
     mkdirSync(this.path("units"));
     this.write("daemon-root.json", JSON.stringify({ "data-root": this.engine.root }));
+    this.write("containerd.toml", `root = "${this.path("containerd")}"\n`)
+      .write("mounts", "")
+      .write("fstab", "");
     this.install("chattr").install("hostname").write("out-hostname", "the-host\n").routes({});
   }
 
@@ -247,6 +250,9 @@ export class FakeHost {
       LOG: this.path("log"),
       ROUTES: this.path("routes"),
       PROC: this.path("proc"),
+      CONTAINERD_CONFIG: this.path("containerd.toml"),
+      MOUNTS: this.path("mounts"),
+      CONTAINERD_TASKS: this.path("containerd-tasks"),
     };
   }
 

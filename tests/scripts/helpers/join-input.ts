@@ -4,7 +4,9 @@ export const TOKEN = "SWMTKN-1-very-secret";
 /** The input of join.sh. Each test changes the values that it is about. */
 export const JOIN: Inputs["join"] = {
   CLUSTER: "the-cluster",
+  IS_FORMER_MEMBER: "true",
   ROLE: "worker",
+  AVAILABILITY: "active",
   MANAGERS: "",
   TOKEN,
   ADVERTISE: "10.110.0.60:2377",
@@ -19,4 +21,4 @@ export const JOIN: Inputs["join"] = {
 };
 
 /** Returns what join.sh prints on a host without data. */
-export const joinedAs = (nodeId: string) => `disk: report complete\n${nodeId}\n`;
+export const joinedAs = (nodeId: string) => `disk: report complete\nadvertises: 10.110.0.60\n${nodeId}\n`;

@@ -1,9 +1,10 @@
 /** join.sh with the input of shared/repair.sh, which a new `swarm.reconcile` or `swarm.generation` sends. */
-import { readdirSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 
 import type { Inputs } from "../../../components/swarm/commands/script";
 import { refuse } from "../helpers/engine-objects";
 import { FakeHost } from "../helpers/fake-host";
+import { bootstrap } from "../helpers/generation-hosts";
 import { JOIN, joinedAs } from "../helpers/join-input";
 import { listen, nobody } from "../helpers/machine";
 
@@ -263,15 +264,67 @@ describe("a node that has not shown that it can return keeps its state", () => {
 
   test("if Docker does not start without its swarm folder either", async () => {
     const host = hostWith({ down: true }).write("refused", "/").install("journalctl");
-    host.write("out-journalctl", "Starting\nunable to configure the Docker daemon\n");
+    host.write("out-journalctl", "Starting\nfailed to start daemon: no iptables\n");
     const { code, stderr } = await repair(host, down);
     expect([code, host.read(STATE), keptFolders(host)]).toEqual([1, "{}", []]);
-    expect(stderr).toMatch(/even without its swarm folder, so the node keeps its state: unable to configure/);
+    expect(stderr).toMatch(
+      /even without its swarm folder: .* no iptables\. The node keeps its files.* replace the node/,
+    );
   });
 
   test("if no repair was requested", async () => {
     const host = hostWith(FAILING);
     expect((await repair(host, {})).stderr).toMatch(/cannot start the swarm: .* set swarm\.reconcile/);
+    expectUntouched(host);
+  });
+});
+
+describe("a host that works in another swarm", () => {
+  const certificateOf = (cluster: string) =>
+    `-----BEGIN CERTIFICATE-----\n${btoa(`0\x82\x02 O=${cluster} OU=swarm-worker`)}\n-----END CERTIFICATE-----\n`;
+  const hostIn = (cluster: string, engine: Engine) =>
+    hostWith(engine).is({}, cluster).write("root/swarm/certificates/swarm-node.crt", certificateOf(cluster));
+
+  describe.each<[string, Engine]>([
+    ["its only manager", MANAGER],
+    ["a worker", WORKER],
+    ["a manager without a leader", { ...MANAGER, hasLeader: false }],
+    ["a locked manager", { state: "locked" }],
+    ["a node that cannot start that swarm", FAILING],
+  ])("as %s", (_, engine) => {
+    test.each([{}, { LISTED: "nothing" }])(
+      "is refused if it is newly listed, and stays as it is (%j)",
+      async facts => {
+        const host = hostIn("theirs", engine);
+        const { code, stderr } = await repair(host, { ...facts, IS_FORMER_MEMBER: "", STORE_PORT: 7948 });
+        expect([code, existsSync(host.path("state")), readdirSync(host.path("units"))]).toEqual([
+          1,
+          false,
+          [],
+        ]);
+        expect(stderr).toMatch(
+          /^web-0: error: this host is in (another swarm|swarm theirs), not in the-cluster/,
+        );
+        expectUntouched(host);
+      },
+    );
+  });
+
+  test.each<[string, string, Partial<Inputs["join"]>]>([
+    ["this Pulumi stack has joined it before", "theirs", {}],
+    ["its certificate is from this swarm", "the-cluster", { IS_FORMER_MEMBER: "" }],
+  ])("is repaired if %s", async (_, cluster, facts) => {
+    const host = hostIn(cluster, WORKER);
+    expect(await repair(host, { ...facts, LISTED: "nothing" })).toMatchObject({
+      code: 0,
+      stdout: joinedAs("joined-node"),
+    });
+  });
+
+  test.each([WORKER, MANAGER])("is neither dissolved nor taken over by a recovery (%j)", async engine => {
+    const host = hostIn("theirs", engine);
+    const { stderr } = await bootstrap(host, { IS_FORMER_MEMBER: "" });
+    expect(stderr).toMatch(/error: this host is in .*, and was left unchanged/);
     expectUntouched(host);
   });
 });

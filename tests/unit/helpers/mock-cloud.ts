@@ -1,12 +1,16 @@
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { Failure, Survey } from "../../../components/swarm/membership/ask-managers";
+import type { EngineStates, Failure, Survey } from "../../../components/swarm/membership/ask-managers";
 import { swarmMocks } from "../../../components/testing";
 
 type Values = Record<string, unknown>;
 
 export interface MockOptions {
   readonly preview?: boolean;
+  /** The states of the managers' engines. After a repair of these engines, the managers have a leader. */
+  readonly engines?: Partial<EngineStates>;
+  /** Whether a manager is outside the swarm after its repair. */
+  readonly isOutside?: boolean;
   /** Whether no host answers SSH. */
   readonly areOff?: boolean;
   /** A number for each droplet's name. Another number gives the droplet another ID and other addresses. */

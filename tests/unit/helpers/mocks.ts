@@ -6,6 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as git from "../../../components/common/git";
 import * as silence from "../../../components/ssh/silence";
 import * as managers from "../../../components/swarm/membership/ask-managers";
+import * as repairs from "../../../components/swarm/membership/repair-host";
 import { accountMocks, COMMAND, type MockOptions, SURVEY } from "./mock-cloud";
 import { Stillness } from "./stillness";
 import { unwrap } from "./unwrap";
@@ -68,6 +69,8 @@ export interface Recording {
   readonly warnings: string[];
   /** For each time that the program has asked the managers, the addresses that it has logged in to. */
   readonly surveys: string[][];
+  /** What the program has done on the managers before their joins. */
+  readonly preparations: string[];
   /** The provider functions that were called, by the last part of their token, and the provider that each was sent to. */
   readonly calls: { readonly name: string; readonly provider: string }[];
 }
@@ -149,15 +152,27 @@ export async function startRecording(options: MockOptions = {}, engine?: Engine)
   record(pulumi.runtime.getMonitor() as unknown as Monitor, resources, state, stillness);
   jest.spyOn(silence, "isPortOpen").mockResolvedValue(!options.areOff);
   const surveys: string[][] = [];
+  const preparations: string[] = [];
   jest.spyOn(managers, "surveySwarm").mockImplementation(hosts => {
     surveys.push(hosts.map(({ login }) => login.host));
-    return Promise.resolve(options.survey ?? SURVEY);
+    const isRepaired = preparations.length > 0 && options.engines !== undefined;
+    return Promise.resolve(isRepaired ? SURVEY : (options.survey ?? SURVEY));
   });
   jest.spyOn(managers, "askForTokens").mockResolvedValue(options.tokensInPreview);
   const survivor = { isManager: true, clusterId: "", state: "active", error: "" };
-  jest
-    .spyOn(managers, "engineStates")
-    .mockResolvedValue(new Map(options.survivor ? [[options.survivor, survivor]] : []));
+  jest.spyOn(managers, "engineStates").mockResolvedValue({
+    states: new Map(options.survivor ? [[options.survivor, survivor]] : []),
+    failures: [],
+    ...options.engines,
+  });
+  jest.spyOn(repairs, "repairHost").mockImplementation((_, { name }) => {
+    preparations.push(`repair ${name}`);
+    return Promise.resolve({ isOutside: options.isOutside ?? false });
+  });
+  jest.spyOn(managers, "demoteManagers").mockImplementation((hosts, _, ids) => {
+    preparations.push(`demote ${ids.join(" ")} on ${hosts.map(({ name }) => name).join(" or ")}`);
+    return Promise.resolve([]);
+  });
   jest.spyOn(git, "originOf").mockImplementation(originOnce);
   // A test that reads the notes has its own mock.
   if (!jest.isMockFunction(pulumi.log.info)) jest.spyOn(pulumi.log, "info").mockResolvedValue();
@@ -171,6 +186,7 @@ export async function startRecording(options: MockOptions = {}, engine?: Engine)
     state,
     warnings,
     surveys,
+    preparations,
     calls,
     tree: () => resources.map(({ type, name, parent }) => `${short(type)} ${name} < ${parent}`).sort(),
     list: () => resources.map(({ type, name }) => `${short(type)} ${name}`).sort(),

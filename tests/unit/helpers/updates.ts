@@ -20,7 +20,10 @@ export interface Update extends Recording {
   readonly operations: ReadonlyMap<string, Operation>;
 }
 
-interface UpdateOptions extends Pick<MockOptions, "preview" | "survey" | "survivor" | "tokensInPreview"> {
+interface UpdateOptions extends Pick<
+  MockOptions,
+  "preview" | "engines" | "isOutside" | "survey" | "survivor" | "tokensInPreview"
+> {
   readonly last?: Update;
   /** Whether `--target` or `--exclude` leaves a resource out. */
   readonly skips?: (resource: Recorded) => boolean;

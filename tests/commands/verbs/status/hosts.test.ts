@@ -42,7 +42,7 @@ test.each([
   ],
   [
     failed("panic: bad page", "go.etcd.io/bbolt.Open github.com/moby/buildkit/cache."),
-    /panic: bad page.*correct the configuration first/,
+    /panic: bad page.*not helped, replace the node/,
   ],
   [failed("unknown flag: --x"), /^Docker has failed on web-0: unknown flag: --x\..*swarm\.reconcile/],
   [{ ...failed(""), engineUnit: { state: "masked", error: "", stack: "" } } as const, /systemctl unmask/],

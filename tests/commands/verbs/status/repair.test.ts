@@ -37,7 +37,7 @@ const LEADERLESS = engineIn({ LocalNodeState: "active", ControlAvailable: true, 
 const LEFT = engineIn({ LocalNodeState: "inactive" });
 const LOCKED = engineIn({ LocalNodeState: "locked" });
 const BROKEN: Readonly<Record<string, HostView>> = {
-  crashed: unitIn("failed", 'level=panic msg="tocommit(521) is out of range"'),
+  crashed: unitIn("failed", 'level=panic msg="tocommit(521) is out of range"', "logrus. go.etcd.io/raft/v3."),
   stopped: unitIn("stopped"),
   hanging: { ...HOST, engine: undefined },
   pending: engineIn({ LocalNodeState: "pending" }),
@@ -104,7 +104,8 @@ describe.each(["manager-0", "manager-2", "web-0"])("%s", name => {
       const problems = said(broken(host));
       expect(problems).toEqual([expect.stringContaining(REPAIR)]);
       expect(problems[0]).toContain(host.engineUnit?.error ?? host.engine?.Swarm?.Error ?? "");
-      expect(problems[0]).not.toMatch(/replace|reserved IP|restart|generation/i);
+      const [firstStep] = problems[0]?.split("If that has not helped") ?? [];
+      expect(firstStep).not.toMatch(/replace|reserved IP|restart|generation/i);
     },
   );
 
@@ -135,6 +136,24 @@ function withClocks(view: ClusterView, offsets: Readonly<Record<string, number>>
   });
   return { ...view, hosts: new Map(hosts) };
 }
+
+test("a disabled unit is a problem while Docker still runs", () => {
+  expect(said(withLeader([], { "web-0": { ...HOST, isDisabled: true } }))).toEqual(
+    one(/web-0.* down after its next reboot.*systemctl enable docker/),
+  );
+});
+
+test("a member that cannot create containers is repaired, a manager only once it no longer votes", () => {
+  const defect = "cannot create containers: invalid database";
+  expect(said(withLeader([], { "web-0": { ...HOST, defect } }))).toEqual(
+    one(new RegExp(`^on web-0, Docker ${defect}\\. ${REPAIR}.*replace the node`)),
+  );
+  const hosts = { "manager-1": { ...LEADING, defect } };
+  expect(said(withLeader([], hosts))).toEqual(one(new RegExp(`systemctl stop docker.*${REPAIR}`)));
+  expect(said(withLeader(["manager-2"], { ...hosts, "manager-2": LEFT })).join()).not.toContain(
+    "stop docker",
+  );
+});
 
 describe("the clocks", () => {
   test("may differ a little, and may all differ from this machine's clock", () => {
@@ -233,7 +252,14 @@ describe("without a leader", () => {
   test.each([
     [failsWith("invalid database"), /mv \S+\/swarm\/worker\/tasks\.db /],
     [unitIn("failed", "panic: page", "go.etcd.io/bbolt.Open github.com/moby/swarmkit/v2/node."), /tasks\.db/],
-    [unitIn("failed", "unknown flag: --x"), /Fix the cause.*restart docker/],
+    [unitIn("failed", "unknown service containerd.Leases"), /swarm\.reconcile.*not helped, replace the node/],
+    [
+      unitIn("failed", "panic: page", "go.etcd.io/bbolt.Open github.com/moby/moby/v2/daemon/volume/service."),
+      /swarm\.reconcile/,
+    ],
+    [unitIn("failed", "panic: nil", "github.com/moby/swarmkit/v2/agent."), /Fix the cause.*replace the node/],
+    [unitIn("failed", "unable to configure the Docker daemon: x"), /Correct that error.*restart docker'`$/],
+    [{ ...unitIn("stopped"), isDisabled: true }, /systemctl enable docker; .*restart docker/],
     [unitIn("stopped"), /Start Docker/],
     [
       unitIn("failed", "tocommit", "github.com/sirupsen/logrus. go.etcd.io/raft/v3."),

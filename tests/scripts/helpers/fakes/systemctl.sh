@@ -1,6 +1,6 @@
 #!/bin/bash
 # systemctl: records its call, and fails if $FAKE/fail-systemctl is there. The engine runs if $FAKE/active is there, and does
-# not start beside the file that $FAKE/refused names. Like systemd this starts it three times a minute, which no test lasts,
+# not start beside the file that $FAKE/refused names, or beside a file that $FAKE/damaged lists while it has that text. Like systemd this starts it three times a minute, which no test lasts,
 # and then only after `reset-failed`.
 if [[ $1 == is-active ]]; then
   [[ -e $FAKE/active ]]
@@ -15,6 +15,8 @@ case "$1 ${!#}" in
       [[ ! -e $drop_in ]] || printf '# %s\n%s\n' "$drop_in" "$(<"$drop_in")"
     done
     ;;
+  "stop docker.service") [[ ! -e $FAKE/damaged ]] || rm -f "$FAKE/active" ;;
+  "is-enabled docker.service") [[ ! -e $FAKE/disabled ]] ;;
   "show docker.service") cat "$FAKE/started" ;;
   # One that has not been started is not loaded.
   "reset-failed docker.service") rm "$FAKE/starts" ;;
@@ -26,6 +28,7 @@ case "$1 ${!#}" in
     printf x >>"$FAKE/starts"
     [[ $(<"$FAKE/starts") != xxxx* ]] || { echo "docker.service: Start request repeated too quickly."; exit 1; }
     [[ ! -e $FAKE/refused || ! -e $(<"$FAKE/refused") ]] || exit 1
+    [[ ! -e $FAKE/damaged ]] || ! xargs grep -qs damaged <"$FAKE/damaged" || exit 1
     date >"$FAKE/started"
     : >"$FAKE/active"
     ;;

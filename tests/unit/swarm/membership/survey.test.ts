@@ -16,6 +16,18 @@ const GROWN: Settings = { workers: { web: { count: 3, labels: { tier: "web" } } 
 const RECONCILED: Settings = { swarm: { reconcile: "1" } };
 const NO_LEADER = [{ name: "manager-0", reason: "this host sees no leader", isUnreachable: false }];
 
+const listedManager = (index: number, more: Partial<ListedNode>): ListedNode => ({
+  id: `m${index}`,
+  name: `manager-${index}`,
+  hostname: "",
+  role: "manager",
+  works: true,
+  isSpare: false,
+  address: `10.110.0.1${index}:2377`,
+  port: "unchecked",
+  ...more,
+});
+
 let last: Update;
 beforeAll(async () => {
   last = await runUpdate(programOf({}));
@@ -65,24 +77,13 @@ test("the successor of the only manager asks its predecessor at the control endp
 });
 
 test("a reconcile tells each host, also the first manager, how the managers see it", async () => {
-  const manager = (index: number, more: Partial<ListedNode>): ListedNode => ({
-    id: `m${index}`,
-    name: `manager-${index}`,
-    hostname: "",
-    role: "manager",
-    works: true,
-    isSpare: false,
-    address: `10.110.0.1${index}:2377`,
-    port: "unchecked",
-    ...more,
-  });
   const worker = { name: "", role: "worker", address: "", isSpare: true } as const;
   const nodes = [
-    manager(0, { works: false, isSpare: true, port: "closed" }),
-    manager(1, {}),
-    manager(2, {}),
-    manager(3, { ...worker, id: "old", name: "web-0", works: false }),
-    manager(4, { ...worker, id: "new", hostname: "demo-web-0-0000000" }),
+    listedManager(0, { works: false, isSpare: true, port: "closed" }),
+    listedManager(1, {}),
+    listedManager(2, {}),
+    listedManager(3, { ...worker, id: "old", name: "web-0", works: false }),
+    listedManager(4, { ...worker, id: "new", hostname: "demo-web-0-0000000" }),
   ];
   const update = await runUpdate(programOf(RECONCILED), {
     last,
@@ -105,6 +106,44 @@ test("a reconcile tells each host, also the first manager, how the managers see 
   expect(sentTo(update, "demo-web-0-join").LISTED).toBe("old:worker:down new:worker:works");
   expect(sentTo(update, "demo-web-1-join").LISTED).toBe("nothing");
   expect(peersOf(update, "demo-web-1-join")[0]).toBe("10.110.0.11:2377");
+});
+
+describe("the first manager's dead entry is demoted before its host joins as a voter", () => {
+  const listing = (first: Partial<ListedNode>) => ({
+    ...SURVEY,
+    nodes: [0, 1, 2].map(index => listedManager(index, index === 0 ? first : {})),
+  });
+  const SUCCESSOR = { managers: { count: 3, nodes: { 0: { revision: "b" } } } };
+  const DEMOTED = "demote m0 on manager-1 or manager-2";
+
+  test.each<[string, Partial<ListedNode>, boolean, string[]]>([
+    ["after a repair that takes it out of the swarm", { works: false }, true, ["repair manager-0", DEMOTED]],
+    ["even if the managers have not noticed its failure", {}, true, ["repair manager-0", DEMOTED]],
+    ["but not if it is a member again", { works: false }, false, ["repair manager-0"]],
+    ["and not if that entry does not vote", { works: false, role: "worker" }, true, []],
+  ])("%s", async (_, first, isOutside, expected) => {
+    const update = await runUpdate(programOf(RECONCILED), { last, survey: listing(first), isOutside });
+    expect(update.preparations).toEqual(expected);
+  });
+
+  test.each([
+    [false, ["repair manager-0-b", DEMOTED]],
+    [true, []],
+  ])("in a replacement, unless the predecessor works (%s)", async (works, expected) => {
+    const survey = listing({ works, address: "10.110.0.99:2377" });
+    const update = await runUpdate(programOf(SUCCESSOR), { last, survey, isOutside: true });
+    expect(update.preparations).toEqual(expected);
+  });
+});
+
+test("without a leader, a reconcile repairs the managers' failed engines, and asks again", async () => {
+  const engine = (state: string) => ({ isManager: false, clusterId: "", state, error: "" });
+  const states = new Map([
+    ["manager-0", engine("pending")],
+    ["manager-1", engine("")],
+  ]);
+  const update = await runUpdate(programOf(RECONCILED), { last, survey: NO_LEADER, engines: { states } });
+  expect([update.preparations, update.surveys.length]).toEqual([["repair manager-1"], 2]);
 });
 
 test.each([

@@ -169,7 +169,7 @@ const FAULTS = casesOf({
     ),
     says: [
       /Docker has failed on manager-0: unable to configure .*daemon\.json/,
-      /Fix the cause of that error/,
+      /Correct that error in Docker's configuration/,
     ],
     async follow(cluster, problems) {
       const { shop } = cluster.config.stacks as { shop: object };

@@ -1,0 +1,108 @@
+"""Sets aside the fewest of Docker's files with which the engine works: see repair/__init__.py.
+
+Arguments: the node's name, and Docker's data root.
+Out: the names of the host's former task containers. If the engine still fails, the exit status is NO_HELP,
+    all files are back in their places, and stdout may have the reason.
+"""
+
+import signal
+import subprocess
+import sys
+from contextlib import ExitStack
+from pathlib import Path
+
+from repair import RepairError
+from repair.containers import Container, foreign_containers, read_containers, stop_containers
+from repair.parts import VOLUME_DATABASE, Part, trials
+from repair.renames import Renames
+from repair.volume_database import describe_volumes, new_database
+
+from shared.progress import fail, say
+
+# shared/engine-repair.sh has the same number.
+NO_HELP = 3
+
+
+def run_function(who: str, name: str) -> bool:
+    """Runs a function of shared/engine-repair.sh, and returns whether it has succeeded."""
+    script = f"NODE=$0 && . shared/engine-repair.sh && {name}"
+    return subprocess.run(["bash", "-c", script, who], stdout=subprocess.DEVNULL, check=False).returncode == 0
+
+
+def stop_engine(who: str) -> None:
+    if not run_function(who, "stop_with_containerd"):
+        fail(who, "Docker could not be stopped. See 'journalctl -u docker', then run 'pulumi up' again")
+
+
+def set_aside(who: str, root: Path, trial: list[Part], containers: list[Container], renames: Renames) -> None:
+    paths = [path for part in trial for path in part.paths]
+    database = root / VOLUME_DATABASE
+    if any(part.hides_processes for part in trial):
+        stop_containers(who, containers)
+
+    with ExitStack() as stack:
+        # The new database is ready first, so that no interruption leaves the volumes without their options.
+        if database in paths:
+            rebuilt = stack.enter_context(new_database(who, root, describe_volumes(root, containers)))
+            renames.set_aside(database)
+            rebuilt.rename(database)
+    for path in paths:
+        if path != database:
+            renames.set_aside(path)
+
+
+def put_back(who: str, renames: Renames) -> None:
+    stop_engine(who)
+    try:
+        renames.put_back()
+    except (RepairError, OSError) as error:
+        fail(
+            who,
+            f"Docker is stopped, and some files that end in {renames.suffix} could not be put back: {error}."
+            " Fix that error, remove that suffix from those files, then run 'pulumi up' again",
+        )
+
+
+def helps(who: str, root: Path, trial: list[Part], containers: list[Container]) -> bool:
+    """Tries the engine without some parts, and puts those parts back unless the engine works."""
+    titles = " and ".join(part.title for part in trial)
+    renames = Renames()
+    works = False
+    say(who, f"trying Docker without {titles}")
+    stop_engine(who)
+    try:
+        set_aside(who, root, trial, containers, renames)
+        works = run_function(who, "starts_and_works")
+    finally:
+        if not works:
+            put_back(who, renames)
+
+    if works:
+        folders = sorted({path.parent for path in renames.paths})
+        kept = " ".join(f"{folder}/*{renames.suffix}" for folder in folders)
+        say(who, f"note: Docker works again without {titles}. The former files are kept as {kept}")
+    return works
+
+
+def main(who: str, root: Path) -> int:
+    containers = read_containers(root)
+    if foreign := foreign_containers(containers):
+        print(f"the host has containers that are not tasks of the swarm: {', '.join(foreign)}")
+        return NO_HELP
+
+    reason = ""
+    for trial in trials(root):
+        try:
+            if helps(who, root, trial, containers):
+                print(*(container.name for container in containers if container.is_task))
+                return 0
+        except (RepairError, OSError) as error:
+            reason = str(error)
+    print(reason)
+    return NO_HELP
+
+
+# A time limit or a lost connection must not end the script before it has put the files back.
+for ending in (signal.SIGTERM, signal.SIGHUP):
+    signal.signal(ending, lambda *_: sys.exit(1))
+sys.exit(main(sys.argv[1], Path(sys.argv[2])))
