@@ -22,8 +22,8 @@ export const START_DOCKER = "systemctl reset-failed; systemctl start --no-block 
 /** The service with a volume on each kind of node. The volume has the name of its service. */
 export const DATA = { "manager-0": "app_db", "manager-1": "app_files", "worker-0": "app_queue" } as const;
 
-/** Returns the stack `app`. No service has a constraint, and `agent` gives every node a task. */
-export function app(webSeconds = 100_000): object {
+/** Returns the compose file of the stack `app`. No service has a constraint, and `agent` gives every node a task. */
+export function appFile(webSeconds = 100_000) {
   const deploy = { endpoint_mode: "dnsrr" };
   const services = {
     web: sleeper({ command: `sleep ${webSeconds}`, deploy: { ...deploy, replicas: 2 } }),
@@ -32,9 +32,13 @@ export function app(webSeconds = 100_000): object {
     files: keeper("files", { deploy }),
     queue: keeper("queue", { deploy }),
   };
-  const compose = JSON.stringify({ services, volumes: { db: null, files: null, queue: null } });
-  return { app: { compose, timeoutSeconds: 90 } };
+  return { services, volumes: { db: null, files: null, queue: null } };
 }
+
+/** Returns the stack `app`. */
+export const app = (webSeconds?: number): object => ({
+  app: { compose: JSON.stringify(appFile(webSeconds)), timeoutSeconds: 90 },
+});
 
 const CONFIG = {
   managers: managers(3),
@@ -73,8 +77,11 @@ export async function moveData(world: World, service: string, node: string): Pro
 export const onNode = ({ world }: Cluster, name: string, script: string): Promise<string> =>
   must(world, world.node(name), script);
 
-/** Returns the cases, changed so that each case begins with new tasks, and with a new cluster after a failure. */
-export function isolated(cases: Cases): Cases {
+/**
+ * Returns the cases, changed so that each case begins with new tasks, and with a new cluster after a failure.
+ * @param recreate - Creates that new cluster.
+ */
+export function isolated(cases: Cases, recreate: Case = create): Cases {
   const isolate =
     (name: string, run: Case): Case =>
     async cluster => {
@@ -82,7 +89,7 @@ export function isolated(cases: Cases): Cases {
       if (world.selection.setup.isSpoiled) {
         say("     replacing the cluster, on which a case has failed");
         await world.clear();
-        await create(cluster);
+        await recreate(cluster);
       }
       await renewTasks(cluster);
 

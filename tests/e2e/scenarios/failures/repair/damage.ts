@@ -1,4 +1,4 @@
-/** The ways to damage a file or a folder in Docker's swarm folder. */
+/** The ways to damage a file or a folder of Docker or containerd. */
 import * as assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
@@ -40,11 +40,20 @@ export async function swarmPaths(cluster: Cluster, node: string): Promise<string
   return (await onNode(cluster, node, `find ${SWARM_FOLDER}`)).split("\n").sort();
 }
 
+/** Lists the databases of Docker and containerd outside the swarm folder. The lab mounts containerd's folder twice. */
+export async function databasePaths(cluster: Cluster, node: string): Promise<string[]> {
+  const skipped = ["swarm", "lab-containerd", "_data", "snapshots", "rootfs", "overlay2", "*.damaged-*"];
+  const find = `find /var/lib/{docker,containerd} \\( -name ${skipped.map(quote).join(" -o -name ")} \\) -prune -o -name '*.db' -print`;
+  return (await onNode(cluster, node, find)).split("\n").sort();
+}
+
 /** Stops Docker, does the damage, and starts Docker again. */
 export async function inflict(cluster: Cluster, { node, kind, target, seed = "" }: Damage): Promise<void> {
   if (kind === "restore") await takeOlderCopy(cluster, node, target);
   const variables = `target=${quote(target)} seed=${quote(seed)}`;
-  await onNode(cluster, node, `set -e; ${variables}; ${STOP_DOCKER}; ${SCRIPTS[kind]}; ${START_DOCKER}`);
+  // Docker's unit starts containerd again.
+  const stop = target.startsWith("/var/lib/containerd") ? `${STOP_DOCKER} containerd.service` : STOP_DOCKER;
+  await onNode(cluster, node, `set -e; ${variables}; ${stop}; ${SCRIPTS[kind]}; ${START_DOCKER}`);
 }
 
 /** Copies a path, and then changes the swarm and the node's tasks, so that the copy is outdated. */
@@ -66,7 +75,9 @@ export async function recovers(cluster: Cluster, name: string): Promise<boolean>
   const works = async () => {
     const format = "{{.Status.State}} {{with .ManagerStatus}}{{.Reachability}}{{end}}";
     // A manager must be able to ask the leader itself.
-    const witness = isManager ? name : "manager-2";
+    const witness = isManager
+      ? name
+      : (world.nodes.findLast(node => node.name.startsWith("manager"))?.name ?? assert.fail());
     const seen = await onNode(
       cluster,
       witness,

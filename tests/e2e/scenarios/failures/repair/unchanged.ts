@@ -9,6 +9,8 @@ const PROBES = {
   tasks:
     "docker ps --quiet --filter name=app_ | xargs -r docker inspect --format '{{.Name}} {{.State.StartedAt}}'",
   engine: "systemctl show --property InvocationID docker.service",
+  volumes:
+    "docker volume ls --quiet --filter name=app_ | xargs -r docker volume inspect --format '{{.Name}} {{json .Options}}'",
   // The certificate's subject has the node's ID and role.
   membership: `stat --format '%n %i %W' ${SWARM_FOLDER} ${SWARM_FOLDER}/raft &&
     openssl x509 -noout -subject -in ${SWARM_FOLDER}/certificates/swarm-node.crt`,
