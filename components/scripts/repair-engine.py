@@ -1,7 +1,7 @@
 """Sets aside the fewest of Docker's files with which the engine works: see repair/__init__.py.
 
 Arguments: the node's name, and Docker's data root.
-Out: the names of the host's former task containers. If the engine still fails, the exit status is NO_HELP,
+Out: the name of each replica's newest container. If the engine still fails, the exit status is NO_HELP,
     all files are back in their places, and stdout may have the reason.
 """
 
@@ -12,7 +12,7 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from repair import RepairError
-from repair.containers import Container, foreign_containers, read_containers, stop_containers
+from repair.containers import Container, foreign_containers, newest_tasks, read_containers, stop_containers
 from repair.parts import VOLUME_DATABASE, Part, trials
 from repair.renames import Renames
 from repair.volume_database import describe_volumes, new_database
@@ -65,7 +65,7 @@ def put_back(who: str, renames: Renames) -> None:
 
 def helps(who: str, root: Path, trial: list[Part], containers: list[Container]) -> bool:
     """Tries the engine without some parts, and puts those parts back unless the engine works."""
-    titles = " and ".join(part.title for part in trial)
+    titles = " and ".join(", ".join(part.title for part in trial).rsplit(", ", 1))
     renames = Renames()
     works = False
     say(who, f"trying Docker without {titles}")
@@ -94,7 +94,7 @@ def main(who: str, root: Path) -> int:
     for trial in trials(root):
         try:
             if helps(who, root, trial, containers):
-                print(*(container.name for container in containers if container.is_task))
+                print(*newest_tasks(containers))
                 return 0
         except (RepairError, OSError) as error:
             reason = str(error)

@@ -61,6 +61,12 @@ def read_containers(root: Path) -> list[Container]:
     return [container for _, container in sorted(found, key=lambda entry: entry[0])]
 
 
+def newest_tasks(containers: list[Container]) -> list[str]:
+    """Returns the name of each replica's newest container. A task's ID is the last part of that name."""
+    names = [container.name for container in containers if container.is_task]
+    return sorted({name.rpartition(".")[0]: name for name in names}.values())
+
+
 def foreign_containers(containers: list[Container]) -> list[str]:
     """Returns the names of the containers that no swarm would create again, including containerd's own."""
     of_docker = [

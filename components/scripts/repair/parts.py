@@ -53,7 +53,7 @@ def rebuildable_parts(root: Path) -> list[Part]:
         Part("the caches", existing(caches)),
         Part("the volume database", existing([root / VOLUME_DATABASE])),
         Part("containerd's databases", existing(containerd if drivers else []), hides_processes=True),
-        Part("the images and containers", existing(images), has_images=True, hides_processes=True),
+        Part("the images with their containers", existing(images), has_images=True, hides_processes=True),
     ]
     return [part for part in parts if part.paths]
 

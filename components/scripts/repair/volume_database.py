@@ -37,7 +37,7 @@ def describe_volumes(root: Path, containers: list[Container]) -> list[Json]:
     }
     folders = sorted(folder for folder in (root / "volumes").iterdir() if (folder / "_data").is_dir())
     return [
-        {"Name": folder.name, "DriverOpts": options_of(folder), "Labels": labels.get(folder.name) or {}}
+        {"Name": folder.name, "DriverOpts": options_of(folder) or None, "Labels": labels.get(folder.name)}
         for folder in folders
     ]
 

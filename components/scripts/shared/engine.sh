@@ -163,7 +163,7 @@ engine_defect() {
   # A volume's folder has the options with which Docker mounts the volume. Only the volume database reports them.
   for file in "$1"/volumes/*/opts.json; do
     volume=${file%/*} volume=${volume##*/}
-    grep -qs '"MountDevice":"[^"]' "$file" && [[ $(timeout 20 docker volume inspect --format '{{json .Options}}' "$volume" 2>/dev/null) == null ]] &&
+    grep -qs '"MountDevice":"[^"]' "$file" && [[ $(timeout 20 docker volume inspect --format '{{len .Options}}' "$volume" 2>/dev/null) == 0 ]] &&
       echo "has lost the options of the volume $volume" && return
   done
 
