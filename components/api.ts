@@ -32,7 +32,8 @@ export type { BastionAccess, BuildOptions, ClusterAccess, RegistryLogin, SwarmSt
 export { type ServiceOutput, SwarmStack } from "./stack/swarm-stack";
 export type { SshOptions, SshProxyOptions, SshProxyOutput } from "./ssh/args";
 export type { HostFacts, NodeOutput, SwarmNode } from "./nodes/node";
-export type { SwarmArgs, SwarmHosts, SwarmSsh } from "./swarm/args";
+export type { SwarmAccessOutput } from "./swarm/access";
+export type { SwarmArgs, SwarmHosts, SwarmNodeArgs, SwarmSsh } from "./swarm/args";
 export type {
   BackupOptions,
   BucketOptions,

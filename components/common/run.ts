@@ -31,6 +31,9 @@ export function oncePerRun<Value>(make: () => Value): () => Value {
 /** The checks that stacks have started. An error does not end a Pulumi program, so a new cluster must wait for them. */
 export const stackChecks = oncePerRun((): Promise<void>[] => []);
 
+/** The deployments of the stacks that the program has declared so far. The removal of an own host waits for them. */
+export const stackDeployments = oncePerRun((): Promise<unknown>[] => []);
+
 /**
  * Awaits a Pulumi input and returns its value, or `undefined` if the value is unknown during a preview. A plain `apply`
  * cannot do this, because Pulumi skips the callback for an unknown value.

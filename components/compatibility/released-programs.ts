@@ -8,7 +8,7 @@ import type { SwarmClusterArgs as Args } from "../cluster/args";
 import { resolve } from "../cluster/resolve";
 import { InvalidArgsError, type ValidationError } from "../common/errors";
 import type { HostFacts, SwarmNode as TodaysSwarmNode } from "../nodes/node";
-import type { SwarmArgs as TodaysSwarmArgs } from "../swarm/args";
+import type { SwarmArgs as TodaysSwarmArgs, SwarmNodeArgs } from "../swarm/args";
 import type { DockerApiOutput } from "../swarm/docker-api/docker-api";
 import type { SwarmOptions } from "../swarm/options";
 import { Swarm as TodaysSwarm } from "../swarm/swarm";
@@ -126,7 +126,8 @@ type NodesInPools = CommonSwarmArgs & {
 
 /** Arguments of `Swarm`. */
 export type SwarmArgs =
-  | (CommonSwarmArgs & Pick<TodaysSwarmArgs, "controlAddress"> & { readonly nodes: readonly SwarmNode[] })
+  | (CommonSwarmArgs &
+      Pick<TodaysSwarmArgs, "controlAddress"> & { readonly nodes: readonly (SwarmNodeArgs | SwarmNode)[] })
   | NodesInPools;
 
 /** Forms a Docker Swarm from any hosts that are reachable over SSH, whether or not they are droplets. */

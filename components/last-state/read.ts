@@ -84,6 +84,20 @@ export async function lastInputs(type: string, id: string): Promise<Exported["in
   return resources?.find(resource => resource.type === type && resource.id === id)?.inputs;
 }
 
+/**
+ * Returns the URNs of the resources that have the option `protect` or `retainOnDelete`. The engine's function has no
+ * options, so they are read from an export. An inline program cannot export its state, and gets an empty list.
+ *
+ * @param state - The last state, whose renamings apply to the URNs.
+ */
+export async function undeletableUrns(state: LastState): Promise<string[]> {
+  if (!isStartedByCli()) return [];
+  // `pendingCommands` reports why the export fails.
+  const { resources = [] } = await encryptedState().catch((): ExportedState => ({}));
+  const undeletable = resources.filter(({ protect, retainOnDelete }) => protect === true || retainOnDelete);
+  return state.renameAlike(new LastState(byUrn(undeletable))).urns;
+}
+
 const STATE_ADVICE =
   "Make `pulumi stack export --show-secrets` work without a prompt, for example by setting PULUMI_CONFIG_PASSPHRASE";
 

@@ -7,6 +7,8 @@ export type OutputsByUrn = Readonly<Record<string, { readonly outputs?: object }
 export interface Exported {
   readonly urn: string;
   readonly delete?: boolean;
+  readonly protect?: boolean;
+  readonly retainOnDelete?: boolean;
   readonly type?: string;
   readonly inputs?: Readonly<Record<string, unknown>>;
   readonly outputs?: object;
@@ -82,6 +84,15 @@ export class LastState {
   public hasId(id: string): boolean {
     return Object.values(this.resources).some(
       ({ outputs }) => outputs && "id" in outputs && outputs.id === id,
+    );
+  }
+
+  /** Returns whether any resource has this IP address in an output such as `ipv4Address` or `publicIp`. */
+  public hasAddress(address: string): boolean {
+    return Object.entries(this.resources).some(
+      ([urn, { outputs = {} }]) =>
+        !urn.includes("::pulumi:pulumi:Stack::") &&
+        Object.entries(outputs).some(([key, value]) => /^ip|Ip/.test(key) && value === address),
     );
   }
 

@@ -154,12 +154,9 @@ export class LastSwarm {
   /** The Commands that remove nodes from this swarm or from an earlier one, including those that are pending deletion. */
   public get leaves(): LastLeave[] {
     return this.commandsIncludingPending.flatMap(({ name: command, outputs: leave }) => {
-      // The script's last argument is the node's name. Comparing it skips the Commands of another cluster whose name has
-      // the same prefix, such as `prod-eu` when this cluster is `prod`.
       const name = command.slice(0, -"-leave".length);
-      const belongsToCluster =
-        typeof leave.delete !== "string" || leave.delete.replaceAll("'", "").endsWith(` ${name}`);
-      if (!command.endsWith("-leave") || !belongsToCluster) return [];
+      // A Command with an `update` script has already removed its node: see swarm/membership/removed-hosts.ts.
+      if (!command.endsWith("-leave") || !isLeaveOf(name, leave) || leave.update !== undefined) return [];
 
       return [
         {
@@ -198,6 +195,15 @@ export class LastSwarm {
   private command(name: string): Partial<CommandOutputs> | undefined {
     return this.commands.get(`${this.namePrefix}-${name}`);
   }
+}
+
+/**
+ * Returns whether a Command removes the named node, whose name is its script's last argument. That tells the Commands of a
+ * swarm from those of another swarm whose name has the same prefix, such as `prod-eu` when this swarm is `prod`.
+ */
+export function isLeaveOf(node: string, leave: Partial<CommandOutputs>): boolean {
+  const commandLine = leave.delete ?? leave.update;
+  return typeof commandLine !== "string" || commandLine.replaceAll("'", "").endsWith(` ${node}`);
 }
 
 function isUnguarded(leave?: Partial<CommandOutputs>): boolean {

@@ -4,7 +4,9 @@ tasks.
 
 In: cluster: the swarm's ID. generation: the swarm's generation when the node joined. node_id: the node's ID.
     drain_seconds: the limit for each wait for tasks. leaves_first: "true" if the node leaves before its
-    replacement joins.
+    replacement joins. own_host: set for a standalone Swarm, to "kept" if the host keeps its disk, and
+    otherwise to "may-be-deleted".
+Out: for an own host, "removed" once the swarm that the host has joined no longer has the node.
 """
 
 import json
@@ -15,7 +17,7 @@ from typing import NoReturn, Optional
 from client.inspect import inspect_nodes, inspect_quorum, inspect_swarm
 from data.former import record_safe_removal, refuse_unchecked
 from data.inventory import take_inventory
-from data.leaving import data_in_the_way, tied_services, volumes_of_global_services
+from data.leaving import data_in_the_way, data_on_own_host, tied_services, volumes_of_global_services
 from data.pins import pin_services, start_anew
 from drain.prepare import prepare_drain
 from drain.tasks import are_starting, left_worse_off, running_counts, runs_nothing
@@ -34,10 +36,16 @@ STAYS = f"{LOCK}.stays"
 
 
 def main(
-    node: str, cluster: str, generation: int, node_id: str, drain_seconds: int, leaves_first: str = ""
+    node: str,
+    cluster: str,
+    generation: int,
+    node_id: str,
+    drain_seconds: int,
+    leaves_first: str = "",
+    own_host: str = "",
 ) -> None:
     began = time.time()
-    seen = find_leaving(node, cluster, generation, node_id)
+    seen = find_leaving(node, cluster, generation, node_id, own_host)
     if not seen:
         return
     # An earlier run may have been cut after it drained the node.
@@ -50,7 +58,7 @@ def main(
         wait_until(node, WAIT_SECONDS, "unreachable managers to leave first", lambda: is_spare(node, node_id))
     # Nodes are drained and removed one at a time: if two replicas run on two leaving nodes, one always runs.
     with membership_lock(node):
-        lost = refuse_loss(node, node_id, kept, leaves_first == "true")
+        lost = refuse_loss(node, node_id, kept, leaves_first == "true", own_host)
         if reason := images_in_the_way(seen):
             stay(node, node_id, kept, reason)
         if not lost and os.path.exists(STAYS) and os.path.getmtime(STAYS) > began:
@@ -61,7 +69,7 @@ def main(
                 "an earlier node in this update could not be removed. Fix that node's error, then run"
                 " 'pulumi up' again",
             )
-        lost = lost or drain(node, node_id, drain_seconds, kept, leaves_first == "true")
+        lost = lost or drain(node, node_id, drain_seconds, kept, leaves_first == "true", own_host)
         if lost:
             with open(STAYS, "w", encoding="utf-8"):
                 pass
@@ -85,9 +93,11 @@ def main(
         if was_manager:
             wait_until(node, WAIT_SECONDS, "the nodes to report to the leader", all_reported)
     say(node, "left the swarm")
+    if own_host:
+        print("removed")
 
 
-def find_leaving(node: str, cluster: str, generation: int, node_id: str) -> Optional[Json]:
+def find_leaving(node: str, cluster: str, generation: int, node_id: str, own_host: str) -> Optional[Json]:
     """Returns the node that is to leave. If there is nothing to do, says why and returns None. Fails if
     the swarm does not have the node, and its droplet may have data."""
     if swarm_was_given_up(node, cluster, generation):
@@ -107,6 +117,9 @@ def find_leaving(node: str, cluster: str, generation: int, node_id: str) -> Opti
     if not seen:
         refuse_unchecked(node, node_id)
         say(node, f"node {node_id} has already left the swarm")
+        # After a restore from a backup, the host may have newer state of the swarm than the managers.
+        if own_host and noted_generation() <= generation:
+            print("removed")
         return None
     if noted_generation() > generation:
         # After a restore, the node with this ID may be another host.
@@ -128,7 +141,7 @@ def find_leaving(node: str, cluster: str, generation: int, node_id: str) -> Opti
     return seen
 
 
-def refuse_loss(node: str, node_id: str, kept: Json, leaves_first: bool) -> list[str]:
+def refuse_loss(node: str, node_id: str, kept: Json, leaves_first: bool, own_host: str) -> list[str]:
     """Fails if the node has data that must not be lost. Returns the services that are tied to it."""
     inventory = wait_until(node, WAIT_SECONDS, "the swarm to list its services", lambda: take_inventory(node))
     if not inventory:
@@ -138,14 +151,19 @@ def refuse_loss(node: str, node_id: str, kept: Json, leaves_first: bool) -> list
     seen = swarm.node(node_id)
     if not seen:
         return []
-    reason = data_in_the_way(swarm, seen, leaves_first)
+    if own_host:
+        reason = data_on_own_host(swarm, seen, keeps_disk=own_host == "kept")
+    else:
+        reason = data_in_the_way(swarm, seen, leaves_first)
     if reason:
         stay(node, node_id, kept, reason)
     tied = tied_services(swarm, seen, leaves_first)
     if tied and not may_be_lost():
         return tied
     going = at_stake(swarm, seen) + volumes_of_global_services(swarm, seen)
-    if going:
+    if going and own_host:
+        say(node, f"the swarm goes on without this data of the host: {', '.join(going)}")
+    elif going:
         say(node, f"this data is deleted with the droplet: {', '.join(going)}")
     return []
 
@@ -164,7 +182,7 @@ def swarm_was_given_up(node: str, cluster: str, generation: int) -> bool:
     return swarm is not None and swarm["ID"] != cluster
 
 
-def drain(node: str, node_id: str, seconds: int, kept: Json, comes_back: bool) -> list[str]:
+def drain(node: str, node_id: str, seconds: int, kept: Json, comes_back: bool, own_host: str) -> list[str]:
     """Drains the node, and returns the services that are worse off without it. There are none if its host is
     gone already, or if the program allows missing replicas."""
     # A global service may still have to fetch its image on the node's replacement.
@@ -177,7 +195,8 @@ def drain(node: str, node_id: str, seconds: int, kept: Json, comes_back: bool) -
     if kept["availability"] != "drain":
         hold(node, node_id, "drain", kept)
     if not wait_until(node, seconds, "its tasks to stop", lambda: runs_nothing(node, node_id)):
-        say(node, "some tasks have not stopped, and will end when the host is deleted")
+        end = "leaves swarm mode" if own_host else "is deleted"
+        say(node, f"some tasks have not stopped, and will end when the host {end}")
     lost = left_worse_off(node, node_id, kept["running"], seconds, comes_back)
     return [] if may_be_lost() else lost
 

@@ -127,6 +127,7 @@ main() {
   for kind in secret config network; do remove_all $kind; done
   [[ $VOLUMES == keep-volumes ]] || remove_volumes
   [[ ! -e /etc/systemd/system/digitalocean-swarm-logs.service ]] || remove_logs
-  rm -rf "swarm-stacks/$STACK"
+  # A deployment through sudo has left files of root, even if the user has joined the group docker since.
+  rm -rf "swarm-stacks/$STACK" 2>/dev/null || sudo -n rm -rf "swarm-stacks/$STACK"
 }
 main </dev/null >/dev/null

@@ -79,14 +79,28 @@ export interface ProgramCluster {
 /** The clusters that this program creates, keyed both by their `access` output and by their managers' SSH host key. */
 const clusters = oncePerRun(() => new Map<unknown, ProgramCluster>());
 
-/** The outputs of a cluster in another Pulumi stack. Each resolves to `undefined` if that stack does not export it. */
+/**
+ * The outputs of a standalone `Swarm`, or of a cluster in another Pulumi stack. Each resolves to `undefined` if that stack
+ * does not export it.
+ */
 interface OtherCluster {
-  readonly openPorts: pulumi.Output<OpenPortsOutput | undefined>;
+  readonly openPorts?: pulumi.Output<OpenPortsOutput | undefined>;
   readonly clusterId: pulumi.Output<string | undefined>;
 }
 
-/** The clusters in other Pulumi stacks, keyed by `access`. */
+/** The standalone swarms and the clusters in other Pulumi stacks, keyed by `access`. */
 export const otherClusters = new WeakMap<object, OtherCluster>();
+
+/** The SSH host keys of the control endpoints of this program's standalone swarms. */
+export const ownHostKeys = oncePerRun(() => new Set<string>());
+
+/**
+ * Returns whether a login may lead to a `SwarmCluster`, so that advice about its firewall can help. The login of a cluster
+ * always has a host key.
+ */
+export function mayBeCluster({ hostKey }: { readonly hostKey?: string }): boolean {
+  return hostKey !== undefined && !ownHostKeys().has(hostKey.trim());
+}
 
 /**
  * Registers a cluster, so that this program's `SwarmStack`s can find it. A `SwarmStack` that finds its

@@ -20,11 +20,9 @@ interface Endpoint {
   readonly hostKey?: string;
 }
 
-/** The connection of a Command. */
+/** The connection of a Command. As in a Command, a host or bastion without `hostKey` is not verified. */
 export interface Login extends Endpoint {
   readonly proxy?: Endpoint;
-  /** See `SshLogin`. */
-  readonly trustsUnknownHosts?: boolean;
 }
 
 export class RemoteError extends Error {
@@ -50,16 +48,12 @@ export class RemoteProgram {
    * @param command - A line for the login shell.
    * @param onProgress - Gets each line of the command's stderr.
    */
-  public constructor(
-    { proxy, trustsUnknownHosts, ...login }: Login,
-    command: string,
-    onProgress?: (line: string) => void,
-  ) {
+  public constructor({ proxy, ...login }: Login, command: string, onProgress?: (line: string) => void) {
     atExit.add(this.close);
     const host = { alias: ALIAS, address: login.host, hostKeys: login.hostKey ? [login.hostKey] : [] };
     const config = writeClientFiles(
       this.folder.path,
-      { ...withDefaults(login), bastion: proxy && withDefaults(proxy), trustsUnknownHosts },
+      { ...withDefaults(login), bastion: proxy && withDefaults(proxy), trustsUnknownHosts: true },
       [host],
     );
     this.child = spawn("ssh", ["-F", config, ALIAS, command], { env: process.env });

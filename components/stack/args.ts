@@ -20,7 +20,7 @@ import {
  */
 export interface SwarmStackArgs {
   /**
-   * The swarm to deploy to: `cluster.access`, `clusterFromStack(reference).access`, or the SSH login of any swarm's manager.
+   * The swarm to deploy to: the `access` of a `SwarmCluster`, a `Swarm` or `clusterFromStack(reference)`, or the SSH login of any swarm's manager.
    */
   readonly cluster: pulumi.Input<ClusterAccess>;
   /**
@@ -122,7 +122,8 @@ export interface BuildOptions {
 }
 
 /**
- * The address and SSH login of a manager. The manager needs Python 3.9 or newer, and a user who is allowed to run `docker`.
+ * The address and SSH login of a manager. The manager needs Python 3.9 or newer, and a user who is allowed to run `docker`,
+ * either directly or with passwordless `sudo`.
  */
 export interface ClusterAccess {
   /** The manager's IP address or hostname. */

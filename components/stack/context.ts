@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { StackHistory } from "../last-state/stacks";
 import type { OpenPortsOutput } from "../network/ports";
 import type { ProgramCluster } from "../ssh/access";
+import { WITH_DOCKER } from "../ssh/sudo";
 import { type Connection, dialLimitsFor } from "../swarm/commands/connections";
 import type { ClusterAccess, SwarmStackArgs } from "./args";
 
@@ -30,12 +31,15 @@ export interface StackContext {
   readonly cluster?: ProgramCluster;
   /** The ports that the cluster's firewall opens, if this program knows them. */
   readonly openPorts?: pulumi.Output<OpenPortsOutput | undefined>;
-  /** The swarm's ID, if the cluster comes from `clusterFromStack`. */
+  /** The swarm's ID, if the cluster comes from `clusterFromStack` or a standalone `Swarm`. */
   readonly clusterId?: pulumi.Output<string | undefined>;
   readonly connection: pulumi.Output<Connection>;
   /** `timeoutSeconds`, or its default. */
   readonly seconds: number;
 }
+
+/** Returns the prefix that lets a stack's Command use Docker. The SSH user of a cluster is in the group `docker`. */
+export const dockerPrefix = ({ cluster }: StackContext): string => (cluster ? "" : WITH_DOCKER);
 
 /** Returns the SSH connection that the stack's Commands use to reach the manager. */
 export function connectionTo(access: pulumi.Input<ClusterAccess>): pulumi.Output<Connection> {

@@ -2,7 +2,7 @@
 import { stackForAdvice, usesSeparators } from "../common/log";
 import { quote } from "../common/quote";
 import { ARCHIVE } from "../swarm/commands/script-copy";
-import type { StackContext } from "./context";
+import { dockerPrefix, type StackContext } from "./context";
 import { scriptFolderOf } from "./script-upload";
 
 /**
@@ -12,7 +12,8 @@ import { scriptFolderOf } from "./script-upload";
 const MAX_EXTRA_SECONDS = 3600;
 
 /** Returns the shell command that deploys the stack. The command also names the stacks that are being removed. */
-export async function deployCommandLine({ name, seconds, history }: StackContext): Promise<string> {
+export async function deployCommandLine(context: StackContext): Promise<string> {
+  const { name, seconds, history } = context;
   const { removed } = await history;
   const names = [name, ...removed.map(stack => stack.name)].join(" ");
   // The time limit covers waiting for other deployments, removing network aliases, deploying, checking routes and
@@ -21,5 +22,8 @@ export async function deployCommandLine({ name, seconds, history }: StackContext
   const stack = stackForAdvice();
   const environment = stack === undefined ? "" : `STACK_FOR_ADVICE=${quote(stack)} `;
   const separators = usesSeparators() ? "WITH_SEPARATORS=1 " : "";
-  return `cd ${scriptFolderOf(name)} &&\ntar -xf ${ARCHIVE} &&\n${environment}${separators}timeout ${limit} python3 -ES deploy-stack.py ${names}`;
+  const prefix = dockerPrefix(context);
+  // `sudo` passes on only the variables that `env` sets.
+  const start = `${prefix && `${prefix}env `}${environment}${separators}`;
+  return `cd ${scriptFolderOf(name)} &&\ntar -xf ${ARCHIVE} &&\n${start}timeout ${limit} python3 -ES deploy-stack.py ${names}`;
 }

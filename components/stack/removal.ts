@@ -6,8 +6,9 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "../common/errors";
 import { quote } from "../common/quote";
+import { mayBeCluster } from "../ssh/access";
 import { SCRIPTS } from "../swarm/commands/script-copy";
-import type { StackContext } from "./context";
+import { dockerPrefix, type StackContext } from "./context";
 
 /** A Node.js script that prints $ADVICE and fails if it cannot open a TCP connection to $HOST:$PORT. */
 const PROBE = `const { HOST, PORT, ADVICE } = process.env;
@@ -33,7 +34,8 @@ export function removal(context: StackContext): pulumi.Resource {
     {
       connection,
       delete: context.owner.apply(
-        owner => `timeout ${seconds + 60} bash -s ${name} ${seconds} ${volumes} ${quote(owner)}`,
+        owner =>
+          `${dockerPrefix(context)}timeout ${seconds + 60} bash -s ${name} ${seconds} ${volumes} ${quote(owner)}`,
       ),
       stdin: readFileSync(path.join(SCRIPTS, "remove-stack.sh"), "utf8"),
       logging: remote.Logging.Stderr,
@@ -91,10 +93,13 @@ function adviseIfUnreachable(
 ): void {
   const environment = pulumi.all([connection, remove.urn]).apply(([login, urn]) => {
     const { host, port = 22 } = login.proxy ?? login;
+    const allow = mayBeCluster(login)
+      ? "If the cluster runs, add this machine to its firewall.sshFrom"
+      : "If the manager runs, allow this machine in its firewall";
     return {
       HOST: host,
       PORT: String(port),
-      ADVICE: `stack ${name}: error: nobody answers SSH at ${host}:${port}, so the stack was not removed. If the cluster runs, add this machine to its firewall.sshFrom. If it is gone for good, run \`pulumi state delete --target-dependents ${quote(urn)}\`. Then try again`,
+      ADVICE: `stack ${name}: error: nobody answers SSH at ${host}:${port}, so the stack was not removed. ${allow}. If it is gone for good, run \`pulumi state delete --target-dependents ${quote(urn)}\`. Then try again`,
     };
   });
 

@@ -6,7 +6,7 @@ import { readArguments, warnOfUnknownKeys } from "../common/arguments";
 import { introduceProgram } from "../common/deploy-session";
 import { log, logMessage } from "../common/log";
 import { integer, Reader } from "../common/reader";
-import { known } from "../common/run";
+import { known, stackDeployments } from "../common/run";
 import { followAliases } from "../last-state/components";
 import { historyOf, registerStack } from "../last-state/stacks";
 import { otherClusters, withProgramCluster } from "../ssh/access";
@@ -102,6 +102,10 @@ export class SwarmStack extends pulumi.ComponentResource {
       announceUrls(context, plan.real);
       return servicesOf(context, plan, deploy(context, plan, removal(context)));
     });
+    const deployed = known(this.services);
+    // Pulumi reports a failure through the outputs, even if nothing else waits for the deployment.
+    deployed.catch(() => undefined);
+    stackDeployments().push(deployed);
     this.registerOutputs({ services: this.services });
   }
 }

@@ -1,11 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 
-import { checkTrigger, integer, oneOf, parseEnum, type Reader, type Report } from "../common/reader";
+import { checkTrigger, integer, oneOf, type Reader, type Report } from "../common/reader";
 import { DEFAULT_POOLS, parsePools } from "../network/address-pools";
 import { DOCKER_API_PORT, GOSSIP_PORT, type SwarmPorts, swarmPorts, TUNNEL_PORT } from "../network/ports";
-import { Availability } from "../nodes/args";
-import type { Role, SwarmNode } from "../nodes/node";
-import { checkLabels } from "../nodes/resolve";
 import { ListenAddress, NodeAddress, type SwarmOptions, type Timeouts } from "./options";
 
 /** The validated options of a swarm, with their defaults filled in. */
@@ -121,48 +118,4 @@ function parseCas(urls: readonly string[], report: Report): readonly string[] {
       report(`"${url}" is not the https URL of a CFSSL endpoint`, `[${i}]`);
   });
   return urls;
-}
-
-/**
- * Validates the nodes of a standalone `Swarm`. Names are restricted because they become part of command lines and resource
- * names.
- */
-export function resolveSwarmNodes(reader: Reader, nodes: readonly SwarmNode[]): readonly SwarmNode[] {
-  const names = new Set<string>();
-  const roleByPool = new Map<string, Role>();
-  const checked = nodes.map((node, i) => {
-    const path = `nodes[${i}]`;
-    const { name, pool, role } = node;
-    for (const [key, value] of Object.entries({ name, pool }))
-      if (!/^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/i.test(value))
-        reader.addError(
-          `${path}.${key}`,
-          `"${value}" is not a valid name; use at most 63 letters, digits, "." and "-"`,
-        );
-
-    if (names.has(name))
-      reader.addError(
-        `${path}.name`,
-        `another node is already named "${name}": give each node a different name`,
-      );
-    names.add(name);
-    oneOf(role, ["manager", "worker"], reader.at(`${path}.role`));
-    if ((roleByPool.get(pool) ?? role) !== role)
-      reader.addError(`${path}.pool`, `"${pool}" has both managers and workers: put them in separate pools`);
-    roleByPool.set(pool, role);
-
-    return {
-      ...node,
-      labels: reader.read(`${path}.labels`, node.labels, checkLabels),
-      availability: reader.read(
-        `${path}.availability`,
-        node.availability,
-        parseEnum(Object.values(Availability)),
-      ),
-    };
-  });
-
-  if (!nodes.some(({ role }) => role === "manager"))
-    reader.addError("nodes", "has no manager: a swarm needs one");
-  return checked;
 }

@@ -5,6 +5,7 @@ import type { ExistingCluster } from "../account/existing-cluster";
 import type { ClusterStacks } from "../last-state/stacks";
 import type { IpAssignment } from "../network/assignment";
 import type { Daemon } from "../nodes/daemon";
+import type { SwarmNode } from "../nodes/node";
 import type { SshSettings } from "../ssh/resolve";
 import type { SwarmHosts } from "./args";
 import type { BackupSettings } from "./backup/resolve";
@@ -60,8 +61,9 @@ interface ClusterFacts {
   readonly onAssigned: (assignment: IpAssignment) => void;
 }
 
-/** The hosts of a `Swarm`, with validated SSH settings. */
+/** The hosts of a `Swarm`, with their defaults filled in, and with validated SSH settings. */
 interface ResolvedHosts extends SwarmHosts {
+  readonly nodes: readonly SwarmNode[];
   readonly ssh: SshSettings & { readonly privateKey: pulumi.Input<string> };
 }
 

@@ -9,6 +9,7 @@ import { lastOutput } from "../last-state/outputs";
 import type { HostFacts, NodeOutput, Role } from "../nodes/node";
 import { resolveSsh } from "../ssh/resolve";
 import { surroundings } from "../surroundings/surroundings";
+import { accessTo, type SwarmAccessOutput } from "./access";
 import type { SwarmArgs } from "./args";
 import { backUp } from "./backup/backup";
 import { refuseRenamedPrefix } from "./backup/prefix";
@@ -21,9 +22,11 @@ import { permitDeletion, saveDataLabels } from "./membership/data";
 import { type Joined, joinNodes } from "./membership/join";
 import { leave } from "./membership/leave";
 import { assignRoles, nodeOutput, type SettledPool } from "./membership/reconcile-pool";
+import { removeUnlistedHosts } from "./membership/removed-hosts";
 import { existingNodes, onceApiIsServed } from "./outputs";
 import { retireRotations } from "./released-states";
-import { resolveSwarm, resolveSwarmNodes } from "./resolve";
+import { resolveSwarm } from "./resolve";
+import { resolveSwarmNodes } from "./resolve-nodes";
 import type { ClusterSwarmArgs, ResolvedSwarmArgs } from "./resolved";
 import { SWARM } from "./table";
 import { applySettings } from "./updates/node-settings";
@@ -40,21 +43,18 @@ import { applyTunnel } from "./updates/tunnel";
  *     {
  *       name: "rack-0",
  *       role: "manager",
- *       pool: "manager",
- *       labels: {},
- *       availability: "active",
- *       identity: machine.id,
- *       host: pulumi.output({ hostname: "rack-0", publicAddress: "203.0.113.10", privateAddress: "10.0.0.10" }),
+ *       host: { hostname: "rack-0", publicAddress: "203.0.113.10", privateAddress: "10.0.0.10" },
  *     },
  *   ],
  *   ssh: { user: "admin", privateKey },
  *   controlAddress: "203.0.113.10",
- *   deletedWith: machine,
  * });
  */
 export class Swarm extends pulumi.ComponentResource {
   /** The cluster ID that Docker assigned to the swarm. */
   public readonly clusterId: pulumi.Output<string>;
+  /** The control endpoint and the SSH login, for the `cluster` of a `SwarmStack`. Resolves once all nodes are ready. Secret. */
+  public readonly access: pulumi.Output<SwarmAccessOutput>;
   /** The join token for workers. Secret. */
   public readonly workerToken: pulumi.Output<string>;
   /** The join token for managers. Secret. */
@@ -127,6 +127,9 @@ export class Swarm extends pulumi.ComponentResource {
       rotation,
     ]);
 
+    const lastCommands = [recorded, rotation, ...apiCommands];
+    if (!resolved.cluster) removeUnlistedHosts(context, lastCommands, swarm.controlAddress);
+
     const { clusterId, pools } = swarm;
     const nodesOf = (role: Role) =>
       pools
@@ -134,6 +137,10 @@ export class Swarm extends pulumi.ComponentResource {
         .flatMap(pool => pool.members.map(member => nodeOutput(member, pool.reconciled)));
     this.context = context;
     this.clusterId = orLastValue(clusterId, lastOutput("Swarm", name, "clusterId"));
+    this.access = accessTo(context, this.clusterId, [
+      swarm.controlAddress,
+      ...lastCommands.map(({ urn }) => urn),
+    ]);
     this.workerToken = tokens.worker;
     this.managerToken = tokens.manager;
     this.firstManager = swarm.firstHost;
@@ -280,7 +287,7 @@ function resolveArgs(name: string, given: SwarmArgs, unknownKeys: string[]): Res
   const args = readArguments(reader, given, SWARM, path => void unknownKeys.push(path));
   const ssh = resolveSsh(reader, args.ssh);
   const settings = resolveSwarm(reader, args.options, args.timeouts, ssh.port);
-  const nodes = resolveSwarmNodes(reader, args.nodes);
+  const nodes = resolveSwarmNodes(reader, args.nodes, settings);
   const backup = resolveBackup(reader, name, args.backup, settings.autolock ?? false);
   reader.errors.push(...surroundings().machineErrors());
   reader.raise();

@@ -51,6 +51,7 @@ const HARMLESS: Readonly<Record<string, readonly string[]>> = {
     "has its port open, but does not respond",
     "needs 64 MB for the swarm's log",
   ],
+  "the host has left the swarm": ["The host serves the Docker API on port"],
   "only workers have block volumes": ["Attach the volume again, and reboot the droplet"],
 };
 

@@ -48,6 +48,43 @@ def data_in_the_way(swarm: Swarm, node: Node, leaves_first: bool = False) -> str
     return "\n".join(lines)
 
 
+def data_on_own_host(swarm: Swarm, node: Node, keeps_disk: bool) -> str:
+    """Like `data_in_the_way`, for a host of a standalone `Swarm`, for which the CLI cannot move data.
+
+    keeps_disk: whether the host outlives its removal. Then only the data that a service needs is in the way.
+    """
+    names = [name for name in protected_data(swarm, node) if not keeps_disk or is_needed(swarm, node, name)]
+    if not names:
+        return ""
+
+    problem = (
+        "services would start without their data, which is on"
+        if keeps_disk
+        else "it has data that would be lost if this update deleted"
+    )
+    lines = [f"{problem} its host, {node.hostname}:"]
+    lines += [f"  - {name}, {describe_use_of_copy(swarm, node, name)}" for name in names]
+    lines.append("Do one of these for each volume or path, then run `pulumi up` again:")
+    if keeps_disk:
+        lines.append("  - Remove its service, in an update that still lists this host.")
+    lines += [
+        f"  - If it is a cache, give the volume or its service the label {DISPOSABLE_LABEL}=true.",
+        f"  - Let the swarm go on without it: add {shlex.quote(names[0])} to the `deleteData` of the Swarm",
+    ]
+    return "\n".join(lines)
+
+
+def is_needed(swarm: Swarm, node: Node, name: str) -> bool:
+    """Returns whether a service may depend on this node's copy of a volume or path."""
+    if node.has(name, CopyState.ABANDONED):
+        return False
+
+    copy_id = node.copy_id(name)
+    # The copy at the destination of a move has not been used yet.
+    is_fallback = node.has(name, CopyState.MOVED)
+    return any(is_fallback or user.spec.pins.get(name, copy_id) == copy_id for user in swarm.users(name))
+
+
 def describe_use_of_copy(swarm: Swarm, node: Node, name: str) -> str:
     """Returns a phrase for an error message that says how a node's copy of a volume or path is used."""
     state = node.copies[name].state

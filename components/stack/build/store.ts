@@ -5,6 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { STORE_PREFIX } from "../../common/image-store";
 import { quote } from "../../common/quote";
 import { type Login, NO_CONNECTION, RemoteError, RemoteProgram } from "../../ssh/remote-program";
+import { asRoot } from "../../ssh/sudo";
 import type { ExportedImage, LayerFile } from "./exported";
 
 const SCRIPTS = "/usr/local/lib/digitalocean-swarm-store";
@@ -21,8 +22,7 @@ const nameInStore = (image: string): string => image.slice(STORE_PREFIX.length);
 
 /** Logs in to the manager, and starts the program that receives images. */
 function startReceiver(login: Login): RemoteProgram {
-  const sudo = (login.user ?? "root") === "root" ? "" : "sudo -n";
-  const command = `cd ${SCRIPTS} 2>/dev/null || { echo ${quote(NO_STORE)} >&2; exit 1; }; exec ${sudo} python3 -ES -m images.receive`;
+  const command = `cd ${SCRIPTS} 2>/dev/null || { echo ${quote(NO_STORE)} >&2; exit 1; }; exec ${asRoot(login.user)}python3 -ES -m images.receive`;
   return new RemoteProgram(login, command);
 }
 

@@ -11,7 +11,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { ALLOW_ACCESS } from "../../common/advice";
 import { reasonOf, UserError, type ValidationError } from "../../common/errors";
 import { log, logActivity, logMessage } from "../../common/log";
-import type { ProgramCluster } from "../../ssh/access";
+import { mayBeCluster, type ProgramCluster } from "../../ssh/access";
 import { type Login, NO_CONNECTION, RemoteError } from "../../ssh/remote-program";
 import { surroundings } from "../../surroundings/surroundings";
 import type { Compose } from "../compose/compose";
@@ -119,7 +119,9 @@ export class Upload {
       const isConnectionLost = error instanceof RemoteError && [NO_CONNECTION, null].includes(error.code);
       const advice = store
         ? ". The next `pulumi up` resumes the upload"
-        : `. ${ALLOW_ACCESS}. Otherwise check that the manager is on. If its host key is unknown, set \`hostKey\``;
+        : mayBeCluster(login)
+          ? `. ${ALLOW_ACCESS}. Otherwise check that the manager is on`
+          : ". Check that the manager is on, and that this machine can reach it over SSH";
       throw new UserError(
         `${this.errorPrefix}: the images could not be sent to ${login.host}, so the stack was not changed: ${reasonOf(error)}${isConnectionLost ? advice : ""}`,
       );

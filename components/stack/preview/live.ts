@@ -6,7 +6,9 @@ import { log } from "../../common/log";
 import type { Rollback } from "../../common/rollback";
 import { deferred, oncePerRun } from "../../common/run";
 import { lastLogins } from "../../last-state/stacks";
+import { mayBeCluster } from "../../ssh/access";
 import { type Login, NO_CONNECTION, RemoteError, RemoteProgram } from "../../ssh/remote-program";
+import { WITH_DOCKER } from "../../ssh/sudo";
 import { surroundings } from "../../surroundings/surroundings";
 import { PLACE } from "../../swarm/commands/script-copy";
 
@@ -14,7 +16,7 @@ const QUERY_SECONDS = 3;
 const PLAN_SECONDS = 10;
 const LABEL = "digitalocean-swarm.release";
 const FORMAT = `[{{json (.Label "com.docker.stack.namespace")}},{{json (.Label "${LABEL}")}}]`;
-const LIST_RELEASES = `all=$(timeout 30 docker config ls --filter label=${LABEL} --format '${FORMAT}') && printf '{"records":[%s]}\\n' "$(printf %s "$all" | paste -sd, -)"`;
+const LIST_RELEASES = `all=$(${WITH_DOCKER}timeout 30 docker config ls --filter label=${LABEL} --format '${FORMAT}') && printf '{"records":[%s]}\\n' "$(printf %s "$all" | paste -sd, -)"`;
 
 /** The label of a release's record. */
 export interface LiveRelease extends Origin, Rollback {
@@ -66,7 +68,7 @@ export interface Planner {
  */
 export function startPlanner(stack: string, login: Login, request: string | undefined): Planner {
   const script = `for folder in ${PLACE} swarm-stacks/${stack}; do
-    [ ! -e $folder/preview-stack.py ] || exec timeout 60 python3 -ES $folder/preview-stack.py ${stack}
+    [ ! -e $folder/preview-stack.py ] || exec ${WITH_DOCKER}timeout 60 python3 -ES $folder/preview-stack.py ${stack}
   done; echo "its scripts are from an earlier version" >&2`;
   try {
     if (!request) throw new Error("an input is not known yet");
@@ -103,7 +105,7 @@ async function releasesOn(login: Login): Promise<ReadonlyMap<string, LiveRelease
     return new Map(releases.sort(([, a], [, b]) => a.number - b.number));
   } catch (error) {
     const isUnreachable = error instanceof RemoteError && (error.code ?? NO_CONNECTION) === NO_CONNECTION;
-    const advice = isUnreachable && !login.proxy ? `. ${ALLOW_ACCESS}` : "";
+    const advice = isUnreachable && !login.proxy && mayBeCluster(login) ? `. ${ALLOW_ACCESS}` : "";
     // Docker's own error guesses that too few managers are online, but this manager may only be cut off.
     const { message } = error as Error;
     const reason = message.includes("not have a leader") ? "that manager sees no leader" : printable(message);

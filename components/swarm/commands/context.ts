@@ -240,6 +240,11 @@ export class SwarmContext {
     return this.connections.toNode(node);
   }
 
+  /** Returns the connection to a host that is no longer a node, for a login of the program itself. */
+  public connectionAt(address: string, hostKey?: string): pulumi.Output<Connection> {
+    return this.connections.to(address, hostKey);
+  }
+
   /** Resolves once a node's host has the scripts. */
   public async uploadTo(node: SwarmNode): Promise<void> {
     await known(this.copies.get(node)?.apply(resources => pulumi.all(resources.map(({ urn }) => urn))));

@@ -1,6 +1,7 @@
 import { quote } from "../../common/quote";
 import type { Availability } from "../../nodes/args";
 import type { Role } from "../../nodes/node";
+import { asRoot } from "../../ssh/sudo";
 import { FOLDER, UNPACK, VERSION_FOLDER } from "./script-archive";
 
 /** Certificates and private key for a manager's Docker API, as input for the scripts. Secret. */
@@ -162,6 +163,8 @@ export interface Inputs {
     readonly DRAIN_SECONDS: number;
     /** Set if the node leaves the swarm before its replacement is created, and omitted otherwise. */
     readonly LEAVES_FIRST?: "true";
+    /** What becomes of the host of a standalone `Swarm`. Omitted for the droplet of a cluster. */
+    readonly OWN_HOST?: "kept" | "may-be-deleted";
   };
   readonly rollout: {
     readonly CLUSTER: string;
@@ -332,8 +335,7 @@ export function command(name: ScriptName, logPrefix: string, seconds: number, us
   const interpreter = INTERPRETERS[name];
   const run = interpreter === "bash" ? `bash ${name}.sh` : `python3 -ES ${name}.py`;
   // `timeout` itself must run as root to be able to kill a root process.
-  const asRoot = user === "root" ? "" : "sudo -n ";
-  return `cd ${VERSION_FOLDER} &&\n${UNPACK} &&\n${asRoot}timeout ${seconds} ${run} ${quote(logPrefix)}`;
+  return `cd ${VERSION_FOLDER} &&\n${UNPACK} &&\n${asRoot(user)}timeout ${seconds} ${run} ${quote(logPrefix)}`;
 }
 
 /**

@@ -10,6 +10,7 @@ import { quote } from "../../common/quote";
 import type { Role } from "../../nodes/node";
 import { IMPORTER, packModules } from "../../ssh/python-modules";
 import { type Login, NO_CONNECTION, RemoteError, RemoteProgram } from "../../ssh/remote-program";
+import { asRoot } from "../../ssh/sudo";
 import { BOUNDS } from "../commands/script";
 import type { ListedNode } from "./members";
 
@@ -206,8 +207,7 @@ async function askOnce<Response>(
   { command, stdin, seconds, isDecisive }: Question<Response>,
 ): Promise<Responses<Response>> {
   const sessions = managers.map(({ name, login }) => {
-    const asRoot = (login.user ?? "root") === "root" ? "" : "sudo -n ";
-    return { name, program: new RemoteProgram({ ...login, trustsUnknownHosts: true }, asRoot + command) };
+    return { name, program: new RemoteProgram(login, asRoot(login.user) + command) };
   });
   const closeAll = () => sessions.forEach(({ program }) => program.close());
 

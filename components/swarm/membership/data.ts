@@ -79,7 +79,10 @@ export function saveDataLabels(
     // Compare with the last update's nodes. `identity` identifies a host. `former` nodes are no longer members. Of
     // those, `leaving` nodes also lose their host, and `gone` nodes have lost it already.
     const currentMembers = new Set(disks.map(({ id }, i) => `${identities[i]} ${id}`));
-    const former = last.leaves.filter(node => !currentMembers.has(`${node.identity} ${node.nodeId}`));
+    // An own host may keep its node ID under a new `identity`.
+    const isMember = ({ identity, nodeId }: LastLeave) =>
+      cluster ? currentMembers.has(`${identity} ${nodeId}`) : disks.some(({ id }) => id === nodeId);
+    const former = last.leaves.filter(node => !isMember(node));
     const leaving = former.filter(node => !identities.includes(node.identity));
     const gone = leaving.filter(node => existingCluster?.isGone(node.identity)).map(node => node.nodeId);
 

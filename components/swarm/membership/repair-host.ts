@@ -42,7 +42,7 @@ export async function repairHost(
 
   const seconds = 2 * settings.timeouts.boot + REPAIR_SECONDS;
   const line = command("repair-node", node.name, seconds, login.user);
-  const program = new RemoteProgram({ ...login, trustsUnknownHosts: true }, line, relay);
+  const program = new RemoteProgram(login, line, relay);
   try {
     program.stdin.end(input(values));
     return await program.response(seconds + 60);

@@ -116,16 +116,20 @@ test("the output dockerApi can be used as a whole, and by its properties", async
 });
 
 test("Swarm takes its nodes in pools, without a control endpoint, and in one list", async () => {
-  const host: HostFacts = { hostname: "a", privateAddress: "10.0.0.1", publicAddress: "192.0.2.1" };
-  const one = (name: string): SwarmNode => ({
-    ...{ name, identity: name, labels: {}, availability },
-    host: pulumi.output({ ...host, hostname: name }),
+  const host = (hostname: string, last: number): HostFacts => ({
+    hostname,
+    privateAddress: `10.0.0.${last}`,
+    publicAddress: `192.0.2.${last}`,
   });
-  const pool: SwarmPool = { name: "manager", nodes: [one("a")] };
+  const one = (name: string, last: number): SwarmNode => ({
+    ...{ name, identity: name, labels: {}, availability },
+    host: pulumi.output(host(name, last)),
+  });
+  const pool: SwarmPool = { name: "manager", nodes: [one("a", 1)] };
   const world = await startRecording();
   const lifetime = new pulumi.ComponentResource("test:index:Hosts", "hosts");
   const common = { ssh: { user: "root", privateKey: "KEY" }, lifetime, options: { rejoin: "x" } };
-  const args: SwarmArgs = { ...common, managers: pool, workers: [{ name: "web", nodes: [one("b")] }] };
+  const args: SwarmArgs = { ...common, managers: pool, workers: [{ name: "web", nodes: [one("b", 2)] }] };
   const rack = new Swarm("rack", args);
   const { nodes } = pool;
   new Swarm("flat", {

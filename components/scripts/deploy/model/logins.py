@@ -47,10 +47,19 @@ def auth_header(image: str, registries: Sequence[Login]) -> dict[str, str]:
     return {"X-Registry-Auth": base64.urlsafe_b64encode(text.encode()).decode()}
 
 
+def docker_config_file() -> Path:
+    """Under sudo, the SSH user's own `docker login` comes first, and then that of root."""
+    if folder := os.environ.get("DOCKER_CONFIG"):
+        return Path(folder) / "config.json"
+
+    of_ssh_user = Path(os.path.expanduser(f"~{os.environ.get('SUDO_USER', '')}/.docker/config.json"))
+    return of_ssh_user if of_ssh_user.exists() else Path.home() / ".docker" / "config.json"
+
+
 @cache
 def stored_login(server: str) -> Mapping[str, str]:
     """Returns the credentials that `docker login` has stored for a registry on this host, if any."""
-    file = Path(os.environ.get("DOCKER_CONFIG") or Path.home() / ".docker") / "config.json"
+    file = docker_config_file()
     config = json.loads(file.read_text() or "{}") if file.exists() else {}
     helper = config.get("credHelpers", {}).get(server) or config.get("credsStore")
     if helper:
