@@ -76,6 +76,7 @@ import { INSTALLED } from "./manual/installed";
 import { PROCEDURES } from "./manual/procedures";
 import { TEAM } from "./manual/team";
 import { WORKFLOW } from "./manual/workflow";
+import { OWN_HOSTS } from "./own-hosts/scenario";
 import { COMPOSE_APPLICATIONS } from "./releases/compose-applications";
 import { RANDOM_EDITS } from "./releases/edits";
 import { LIFECYCLE_RULES } from "./releases/lifecycle-rules";
@@ -127,6 +128,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ],
   ...inParts([...GUIDES, ...FIRST_EXAMPLE, ...DEVELOPMENT_FILES, ...DOCS], 1),
   [PROCEDURES],
+  [OWN_HOSTS],
   [SHORT_GATE],
   [STATUS],
   FORMS,

@@ -7,7 +7,6 @@ import { containersOf } from "../../fixtures/data";
 import { provideBusybox } from "../../fixtures/public-images/images";
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
-import { EXISTING_SWARM } from "./existing-swarm";
 import { beginInClone, PLAIN_SWARM } from "./plain-swarm";
 
 /** The documentation's own commands, as they are written. */
@@ -17,7 +16,6 @@ export const DOCS: readonly Scenario[] = [
     name: "docs: a stack moves out of a clone without a change, and gets a release",
     run: world => Reader.begin(world, reader => moveOutOfClone(world, reader)),
   },
-  EXISTING_SWARM,
 ];
 
 async function deployInClone(world: World, reader: Reader): Promise<void> {
