@@ -24,6 +24,7 @@ import { releaseVolumes } from "./guards/lost-volumes";
 import { followAliases } from "./last-state/components";
 import { STATE_FORMAT } from "./last-state/format";
 import { lastOutput } from "./last-state/outputs";
+import { lastSwarm } from "./last-state/swarm";
 import { openPorts } from "./network/firewall";
 import { Network } from "./network/network";
 import type { OpenPortsOutput } from "./network/ports";
@@ -207,7 +208,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     swarm: Swarm,
     resources: ClusterResources,
   ): void {
-    const { deletionProtection = false } = settings.args;
+    const { deletionProtection = false, volumeBackups, backup } = settings.args;
     // Some of the cluster's resources are created in `apply` callbacks. All exist once these Outputs have resolved.
     const allResourcesExist = [this.access, swarm.scheduled];
 
@@ -221,6 +222,11 @@ export class SwarmCluster extends pulumi.ComponentResource {
       sshFrom: settings.network.firewall.sshFrom,
       infrastructure: infrastructureOf(this, settings, pools, swarm),
       generation: settings.swarm.generation,
+      backups: {
+        areOn: Boolean(volumeBackups),
+        areRestored: Boolean(volumeBackups?.takeOver ?? backup?.restore),
+      },
+      lastLogin: async () => (await lastSwarm(name)).controlLogin,
     });
   }
 }

@@ -34,10 +34,13 @@ export class InvalidArgsError extends UserError {
     /** Names the source of the arguments in the error message: either a component, or the stack's configuration. */
     errorPrefix: string,
     public readonly faults: readonly ValidationError[],
+    /** A last line, which applies to all of the errors. */
+    advice?: string,
   ) {
     const lines = [
       `${errorPrefix}: ${faults.length === 1 ? "1 error" : `${faults.length} errors`} in the arguments`,
       ...faults.map(error => `  - ${error.path}: ${error.reason}`),
+      ...(advice ? [advice] : []),
     ];
     super(lines.join("\n"));
     this.name = "InvalidArgsError";
@@ -45,8 +48,8 @@ export class InvalidArgsError extends UserError {
 }
 
 /** Throws an {@link InvalidArgsError} unless the list of validation errors is empty. */
-export function raise(errorPrefix: string, errors: readonly ValidationError[]): void {
-  if (errors.length > 0) throw new InvalidArgsError(errorPrefix, errors);
+export function raise(errorPrefix: string, errors: readonly ValidationError[], advice?: string): void {
+  if (errors.length > 0) throw new InvalidArgsError(errorPrefix, errors, advice);
 }
 
 /** Returns an error's message as a single line. The error may come from Pulumi's engine, a provider or a subprocess. */

@@ -13,6 +13,8 @@ export interface Deployment {
   readonly redeploy?: string;
   readonly prune?: boolean;
   readonly origin?: Origin;
+  /** The IDs of the hazards that run: see stack/hazards.ts. Versions up to 0.12.0 record none. */
+  readonly hazards?: readonly string[];
 }
 
 /** A deployment with hashes for values. They have no key, so they are as secret as the values. */
@@ -31,6 +33,8 @@ export interface ServiceSnapshot {
 export interface Attempts {
   readonly before: Snapshot;
   readonly touched: readonly string[];
+  /** The hazards of the later deployments. A deployment begins only if each of its hazards already ran. */
+  readonly accepted?: readonly string[];
 }
 
 /** What Pulumi's state remembers of a stack's data. See stack/mounts.ts. */

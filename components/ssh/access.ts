@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { isPlugin, known, oncePerRun } from "../common/run";
+import type { LastLogin } from "../last-state/commands";
 import type { OpenPortsOutput, SwarmPorts } from "../network/ports";
 
 /**
@@ -74,6 +75,10 @@ export interface ProgramCluster {
   readonly ingress?: pulumi.Resource;
   /** The value of `swarm.generation`. A change creates a new swarm, which has no services or only those from a backup. */
   readonly generation: number;
+  /** `areOn`: whether `volumeBackups` is set. `areRestored`: whether `volumeBackups.takeOver` or `backup.restore` is set. */
+  readonly backups: { readonly areOn: boolean; readonly areRestored: boolean };
+  /** Returns the login of the control endpoint from the last state. A new cluster has none. */
+  readonly lastLogin: () => Promise<LastLogin | undefined>;
 }
 
 /** The clusters that this program creates, keyed both by their `access` output and by their managers' SSH host key. */

@@ -79,8 +79,9 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
 /** Returns the snapshot that a preview compares with the last deployment. Both snapshots are read from JSON. */
 function plannedSnapshot({ real }: Plan, { settings }: Request): pulumi.Output<Snapshot> {
   const { redeploy, prune } = settings;
+  const { file, contents, origin, hazardIds } = real;
   return pulumi
-    .jsonStringify({ compose: real.file, contents: real.contents, redeploy, prune, origin: real.origin })
+    .jsonStringify({ compose: file, contents, redeploy, prune, origin, hazards: hazardIds })
     .apply(json => snapshotOf(JSON.parse(json) as Deployment));
 }
 

@@ -16,6 +16,7 @@ import { mapValues } from "./compose/tree";
 import type { StackContext } from "./context";
 import { editedEnvFileNotes } from "./edited-env-files";
 import { describeFolders } from "./folders";
+import { refuseNewHazards } from "./hazards";
 import { closedPortWarnings, reservedPortErrors } from "./ports";
 import { unservedUrlErrors } from "./served-names";
 import { secretNames, unusedVariableWarnings, variablesAsText } from "./variables";
@@ -24,7 +25,11 @@ import { secretNames, unusedVariableWarnings, variablesAsText } from "./variable
 export interface Plan {
   /** The stack with all its values, and the sources' hashes of the images that are built for it. Secret. */
   readonly real: pulumi.Output<
-    Compose & { readonly imageSources: Record<string, string>; readonly origin: Origin }
+    Compose & {
+      readonly imageSources: Record<string, string>;
+      readonly origin: Origin;
+      readonly hazardIds: string[];
+    }
   >;
   /** The stack with each secret value replaced by `HIDDEN`, for display in a preview. */
   readonly redacted: pulumi.Output<Compose>;
@@ -69,6 +74,7 @@ export function planOf(context: StackContext): Plan {
     raise(errorPrefix, [...real.errors, ...reservedPortErrors(real, cluster?.ports ?? {}), ...unserved]);
     if (!last.isKnown && Object.keys(real.file.volumes).length > 0)
       throw unreadableStateError(`whether ${name} was renamed, and would start on empty volumes`);
+    const hazardIds = await refuseNewHazards(context, real, real.hazards);
 
     const variables = mapValues(requested.variables, (value, key) => (secret.includes(key) ? HIDDEN : value));
     const redacted = readCompose({ ...requested, variables, secrets, hides: true });
@@ -128,7 +134,7 @@ export function planOf(context: StackContext): Plan {
     const plain = [...real.plain, ...inNames, ...inVolumes, ...routed].filter(
       value => !secrets.includes(value),
     );
-    return { real: { ...real, hidden, plain, imageSources, origin }, redacted, masked };
+    return { real: { ...real, hidden, plain, imageSources, origin, hazardIds }, redacted, masked };
   });
 
   pulumi.all([variants.masked, openPorts]).apply(([compose, open]) => {

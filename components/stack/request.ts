@@ -83,7 +83,7 @@ function registriesOf({ args, errorPrefix }: StackContext): pulumi.Output<object
 
 /** Returns the values that tell the script how to apply a change and how to record it. */
 function detailsOf(context: StackContext, { real, redacted }: Plan): object {
-  const { release, plain, imageSources, origin } = real;
+  const { release, plain, imageSources, origin, hazardIds } = real;
   return {
     release,
     plain,
@@ -91,6 +91,7 @@ function detailsOf(context: StackContext, { real, redacted }: Plan): object {
     sources: imageSources,
     // Not a trigger either: a commit that changes no input deploys nothing.
     origin,
+    hazards: hazardIds,
     // Without an ingress, these ports and the manager's address make up the stack's URLs.
     http_ranges: pulumi.output(context.openPorts).apply(open => httpRanges(open ?? ALL_PORTS)),
     setting_prefix: context.settingPrefix,

@@ -149,6 +149,7 @@ export function previewWarnings(draft: Draft, open: readonly string[]): string[]
 
   const warnings = [
     ...compose.warnings,
+    ...compose.hazards.map(({ path, reason }) => `${path}: ${reason}`),
     ...describeFolders(draft.application.name, { folders }, []).warnings,
     ...closedPortWarnings(compose, { toAll: [...open], toSome: [] }),
   ];

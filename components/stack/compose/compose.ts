@@ -6,6 +6,7 @@
  */
 import * as path from "node:path";
 
+import type { Hazard } from "../hazard";
 import { type ComposeError, ErrorCollector } from "./errors";
 import { TooLarge } from "./limits";
 import type { Disk } from "./load/disk";
@@ -60,6 +61,7 @@ export interface Compose {
   /** Messages for the preview, one for each key that had to be translated or dropped for Swarm. */
   readonly notes: string[];
   readonly warnings: string[];
+  readonly hazards: Hazard[];
   /** Maps each `x-ports` URL, without its scheme, to the service that serves it. */
   readonly urls: Record<string, string>;
   readonly errors: ComposeError[];
@@ -97,6 +99,7 @@ const EMPTY_STACK: Omit<Compose, "errors"> = {
   uploaded: [],
   notes: [],
   warnings: [],
+  hazards: [],
   urls: {},
 };
 
@@ -128,7 +131,7 @@ function loadAndTranslate(
 ): Omit<Compose, "errors"> & { merged: Merged } {
   const loaded = loadSources(sources, collector);
   const { disk, files, lookUp, used } = loaded;
-  const messages = { notes: new Set<string>(), warnings: new Set<string>() };
+  const messages: Messages = { notes: new Set(), warnings: new Set(), hazards: [] };
   const translation = contextOf(sources, loaded, collector, messages);
 
   const { file, written, allServices } = selectServices(sources, loaded, collector, translation);
@@ -173,16 +176,23 @@ function loadAndTranslate(
     uploaded: parts.localMounts.uploaded,
     notes: [...messages.notes],
     warnings: [...messages.warnings],
+    hazards: messages.hazards,
     urls: parts.routes.urls,
   };
 }
 
-/** Returns the context whose functions add errors to `collector`, and notes and warnings to the two sets. */
+interface Messages {
+  readonly notes: Set<string>;
+  readonly warnings: Set<string>;
+  readonly hazards: Hazard[];
+}
+
+/** Returns the context whose functions add errors to `collector`, and all other findings to the messages. */
 function contextOf(
   { name: stack, variables, environment = {}, settingPrefix = "" }: Sources,
   { project, lookUp, disk }: Loaded,
   collector: ErrorCollector,
-  { notes, warnings }: Record<"notes" | "warnings", Set<string>>,
+  { notes, warnings, hazards }: Messages,
 ): TranslationContext {
   return {
     stack,
@@ -195,6 +205,7 @@ function contextOf(
     addError: collector.addError,
     note: (at, text) => void notes.add(`${collector.asWritten(at)}: ${text}`),
     warn: (at, text) => void warnings.add(`${collector.asWritten(at)}: ${text}`),
+    addHazard: hazard => void hazards.push({ ...hazard, path: collector.asWritten(hazard.path) }),
   };
 }
 

@@ -11,15 +11,15 @@ import type { Attempts, Deployment, ServiceSnapshot, Snapshot, StackHistory } fr
 import { isEnvFile, parseEnvFile } from "../compose/load/env-file";
 import { getOwnProperty, isTree, listOf, mapValues, type Tree, treeOf } from "../compose/tree";
 
-const EMPTY_SNAPSHOT: Snapshot = { services: {} };
+const EMPTY_SNAPSHOT: Snapshot = { services: {}, hazards: [] };
 
 /** Reduces a deployment to what a preview compares. The values of its services are replaced by hashes. */
 export function snapshotOf(deployment: Deployment): Snapshot {
-  const { compose, redeploy, prune, origin } = deployment;
+  const { compose, redeploy, prune, origin, hazards } = deployment;
   const services = mapValues(treeOf(treeOf(compose).services), service =>
     serviceSnapshot(treeOf(service), deployment),
   );
-  return { services, redeploy, prune, origin };
+  return { services, redeploy, prune, origin, hazards };
 }
 
 /**
@@ -27,26 +27,20 @@ export function snapshotOf(deployment: Deployment): Snapshot {
  * failed deployments have tried to change since (`touched`). Returns `undefined` if Pulumi's state lacks this
  * information.
  */
-export function baselineOf({
-  isKnown,
-  isNew,
-  hasSucceeded,
-  deployment,
-  savedMounts,
-  uploadedFor,
-}: StackHistory): Attempts | undefined {
+export function baselineOf(history: StackHistory): Attempts | undefined {
+  const { isKnown, hasSucceeded, deployment, savedMounts } = history;
   if (!isKnown) return undefined;
-  // A failed first build leaves the stack in the state, although no deployment has begun.
-  const hasNeverBegun = !deployment && !savedMounts && !uploadedFor;
-  if (isNew || hasNeverBegun) return { before: EMPTY_SNAPSHOT, touched: [] };
+  if (hasNeverBegun(history)) return { before: EMPTY_SNAPSHOT, touched: [] };
   if (!deployment) return savedMounts?.attempts;
 
   // After a failure, Pulumi may keep the deleted Command in the state until it is replaced.
-  return {
-    before: snapshotOf(deployment),
-    touched: hasSucceeded ? [] : (savedMounts?.attempts?.touched ?? []),
-  };
+  const failed = hasSucceeded ? undefined : savedMounts?.attempts;
+  return { touched: [], ...failed, before: snapshotOf(deployment) };
 }
+
+/** A failed first build leaves the stack in the state, although no deployment has begun. */
+export const hasNeverBegun = ({ isNew, deployment, savedMounts, uploadedFor }: StackHistory): boolean =>
+  isNew || (!deployment && !savedMounts && !uploadedFor);
 
 /**
  * Returns the data to save before the deployment `next` starts, so that a later preview can describe its changes even
@@ -59,7 +53,8 @@ export function attemptsToSave(history: StackHistory, next: Snapshot): Attempts 
   if (!baseline) return undefined;
 
   const touched = [...baseline.touched, ...changedKeys(baseline.before.services, next.services)];
-  return { before: baseline.before, touched: [...new Set(touched)] };
+  const accepted = [...(baseline.accepted ?? []), ...(next.hazards ?? [])];
+  return { before: baseline.before, touched: [...new Set(touched)], accepted: [...new Set(accepted)] };
 }
 
 /** Returns the keys that were added, changed or removed. */

@@ -120,6 +120,8 @@ class Request:
     http_ranges: Sequence[Sequence[int]] = ()
     # The path of the stack's settings in the configuration, such as "stacks.shop.". Empty in a program.
     setting_prefix: str = ""
+    # The script ignores the hazards. The next `pulumi up` reads them from Pulumi's state.
+    hazards: Sequence[str] = ()
     # The checkout and the person that this deployment comes from.
     origin: Origin = field(default_factory=lambda: Origin(commit="", subject="", dirty=False, who=""))
 

@@ -1,3 +1,4 @@
+import type { Hazard } from "../../hazard";
 import type { Disk } from "../load/disk";
 import type { LookUp, Variables } from "../load/variables";
 import type { AddError } from "../tree";
@@ -21,4 +22,6 @@ export interface TranslationContext {
   readonly note: (at: string, text: string) => void;
   /** Adds a warning to the preview about a key that may not do what the user expects. */
   readonly warn: (at: string, text: string) => void;
+  /** Adds a finding that refuses the deployment, unless it already runs. */
+  readonly addHazard: (hazard: Hazard) => void;
 }

@@ -12,7 +12,7 @@ import { LocalMounts } from "./local-mounts";
 import { Routes } from "./routes";
 import { translate } from "./service";
 import { withLoopbackHostEntry } from "./service-names";
-import { buildFor, sourceMountsOf, warnOfFrozenCode } from "./source-mounts";
+import { buildFor, reportFrozenCode, sourceMountsOf } from "./source-mounts";
 import { Uploads } from "./uploads";
 import { warnOfHostMounts, warnOfPrivateFiles, warnOfVariableNames } from "./warnings";
 
@@ -79,7 +79,7 @@ export function translateServices(
       warnOfVariableNames(`services.${name}.pre_start[${i}].environment`, hook.environment, translation);
 
     const sourceMounts = sourceMountsOf(service, buildFor(name, file, builds), translation.project);
-    warnOfFrozenCode(name, sourceMounts.keys(), file, translation);
+    reportFrozenCode(name, sourceMounts.keys(), file, translation);
     const reachable = routes.of(name, withLoopbackHostEntry(name, service, translation));
     const mounted = localMounts.of(name, reachable, sourceMounts);
     warnOfPrivateFiles(name, mounted, translation);

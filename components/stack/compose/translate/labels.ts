@@ -1,13 +1,14 @@
 /** Warns about labels that are meant for this package, but have no effect. docs/compose.md lists the labels. */
 import { isTypoOf } from "../../../common/typos";
-import { type Tree, treeOf } from "../tree";
+import type { Service } from "../table";
+import { getOwnProperty, type Tree, treeOf } from "../tree";
 import type { TranslationContext } from "./context";
 
 const PREFIX = "digitalocean-swarm.";
 const VOLUME_LABELS = ["backup", "disposable"];
 export const SERVICE_LABELS = [
   ...VOLUME_LABELS,
-  ...["allow-4xx", "allow-5xx", "listens"],
+  ...["allow-4xx", "allow-5xx", "allow-old-code", "listens"],
   ...["ignore-files", "move-files", "unmount"],
   ...["lifecycle", "role"],
 ];
@@ -19,6 +20,12 @@ const VALUES_OF_COMMON_NAMES = new Map([
   ["lifecycle", ["server", "one-off"]],
   ["role", ["application", "database"]],
 ]);
+
+/** Returns the comma-separated values of one of this package's labels on a service. */
+export function valuesOfLabel({ labels, deploy }: Service, name: string): string[] {
+  const value = getOwnProperty({ ...labels, ...deploy?.labels }, PREFIX + name) ?? "";
+  return value.split(/[\s,]+/).filter(Boolean);
+}
 
 /** Warns about the labels in all sections of a translated compose file. */
 export function warnOfLabels(file: Readonly<Record<string, Tree>>, { warn }: TranslationContext): void {

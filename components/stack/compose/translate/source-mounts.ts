@@ -1,4 +1,4 @@
-/** Finds mounts that shadow the code in a service's image. This changes only the advice, never the deployment. */
+/** Finds mounts that shadow the code in a service's image. */
 import * as path from "node:path";
 
 import { toFile } from "../../../common/advice";
@@ -6,17 +6,21 @@ import { isIgnored } from "../../build/context";
 import { destinationsOf, imageOf } from "../../build/dockerfile";
 import { within } from "../load/disk";
 import type { ComposeFile, Service } from "../table";
-import { getOwnProperty } from "../tree";
+import { getOwnProperty, listOf, treeOf } from "../tree";
 import type { Build } from "./builds";
 import type { TranslationContext } from "./context";
 import { isLocal, isNamedLikeData, type Mount } from "./folder-kinds";
 import { hasCode, isFolder, isInside } from "./folders";
+import { valuesOfLabel } from "./labels";
 
 export const REMOVE_SOURCE =
   "The service's image already contains this code, so remove the mount. Files that the service writes there are then lost at each release, unless their own folder is mounted";
 
+const exportCommand = (volume: string): string =>
+  `digitalocean-swarm volumes export ${volume} ${toFile(`${volume}.tar`)}`;
+
 export const exportAdvice = (volume: string): string =>
-  `First save what was written there: \`digitalocean-swarm volumes export ${volume} ${toFile(`${volume}.tar`)}\``;
+  `First save what was written there: \`${exportCommand(volume)}\``;
 
 /** Returns the build of a service's image, which may belong to another service with the same `image`. */
 export function buildFor(
@@ -101,21 +105,38 @@ function isInImage(folder: string, target: string, service: Service, build: Buil
   return folder === build.context && destinations.length > 0 && !startsThere;
 }
 
-/** Warns about named volumes among a service's source mounts. Docker fills a volume from the image only once. */
-export function warnOfFrozenCode(
+/** Reports the named volumes among a service's source mounts. Docker fills a volume from the image only once. */
+export function reportFrozenCode(
   name: string,
   mounts: Iterable<Mount>,
   file: ComposeFile,
-  { stack, warn }: TranslationContext,
+  { stack, addHazard }: TranslationContext,
 ): void {
-  for (const { type, source = "", target } of mounts) {
-    if (type !== "volume") continue;
+  const absolute = (target: unknown) => path.posix.resolve("/", String(target));
+  const allowed = valuesOfLabel(getOwnProperty(file.services, name) ?? {}, "allow-old-code").map(absolute);
+
+  for (const mount of mounts) {
+    const { type, source = "" } = mount;
+    const target = absolute(mount.target);
+    if (type !== "volume" || allowed.includes(target)) continue;
 
     const declared = getOwnProperty(file.volumes, source);
     const volume = declared?.name ?? (declared?.external ? source : `${stack}_${source}`);
-    warn(
-      `services.${name}.volumes`,
-      `the volume ${source} keeps the code at ${target} unchanged after the first release, so new code never runs. ${REMOVE_SOURCE}. ${exportAdvice(volume)}`,
-    );
+    const reason = [
+      `the volume ${source} keeps the code at ${target} unchanged after the first release, so new code never runs;`,
+      `remove the mount, and mount only the folders that have data. If the volume exists, first save it: \`${exportCommand(volume)}\`.`,
+
+      `If the service updates that code itself, add \`digitalocean-swarm.allow-old-code: ${target}\` to its \`deploy.labels\``,
+    ];
+    addHazard({
+      rule: "frozen-code",
+      service: name,
+      subject: target,
+      path: `services.${name}.volumes`,
+      reason: reason.join(" "),
+      wasIn: deployed =>
+        deployed.hasSameSetting("volumes") ||
+        listOf(deployed.definition?.volumes).some(former => absolute(treeOf(former).target) === target),
+    });
   }
 }

@@ -16,7 +16,13 @@ function adviceFor(mount: string, more: Contents, former: string[] = []): string
     ...more,
   };
   const stack = read(files, { builds: true, variables: {}, folders: former });
-  return [...stack.errors, ...stack.warnings, ...describeFolders("shop", stack, former).warnings].join("\n");
+  const hazards = stack.hazards.map(({ reason }) => reason);
+  return [
+    ...stack.errors,
+    ...hazards,
+    ...stack.warnings,
+    ...describeFolders("shop", stack, former).warnings,
+  ].join("\n");
 }
 
 test.each<[string, Contents]>([

@@ -1,0 +1,67 @@
+/**
+ * Refuses a stack's new hazards, and warns of those that already run.
+ *
+ * Each deployment lists its hazards in its secret input, which is no trigger. The list therefore changes only together
+ * with the stack, and preview/snapshot.ts keeps it through a failed deployment. A new swarm does not affect the list.
+ */
+import { raise } from "../common/errors";
+import { log } from "../common/log";
+import type { Snapshot, StackHistory } from "../last-state/stacks";
+import type { Compose } from "./compose/compose";
+import { getOwnProperty, treeOf } from "./compose/tree";
+import type { StackContext } from "./context";
+import type { Hazard } from "./hazard";
+import { baselineOf, hasNeverBegun, snapshotOf } from "./preview/snapshot";
+import { isRestored, restoreAdvice } from "./restored";
+
+const idOf = ({ rule, service = "", subject }: Hazard): string => `${rule} ${service} ${subject}`;
+
+/**
+ * Logs a warning for each hazard that already runs, or that returns with a restored stack.
+ * @returns The IDs that the deployment records.
+ * @throws InvalidArgsError that lists the other hazards.
+ */
+export async function refuseNewHazards(
+  context: StackContext,
+  compose: Compose,
+  hazards: readonly Hazard[],
+): Promise<string[]> {
+  const history = await context.history;
+  const added = hazards.filter(hazard => !alreadyRuns(hazard, compose, history));
+
+  if (added.length > 0 && !(await isRestored(context, compose))) {
+    const errors = added.map(({ path, reason }) => ({ path, reason }));
+    raise(context.errorPrefix, errors, hasNeverBegun(history) ? restoreAdvice(context) : undefined);
+  }
+
+  for (const { path, reason } of hazards) void log.warn(`${path}: ${reason}`, context.parent);
+  return [...new Set(hazards.map(idOf))].sort();
+}
+
+function alreadyRuns(hazard: Hazard, compose: Compose, history: StackHistory): boolean {
+  const { before, accepted } = baselineOf(history) ?? {};
+  // If the state does not tell what runs, a refusal could block a hotfix or a recovery.
+  if (!before || accepted?.includes(idOf(hazard))) return true;
+  return before.hazards?.includes(idOf(hazard)) ?? ranUnrecorded(hazard, compose, before, history);
+}
+
+/** Returns whether a hazard was in the deployment `before`, whose version of this package recorded no hazards. */
+function ranUnrecorded(
+  { service, wasIn = () => true }: Hazard,
+  { file, contents }: Compose,
+  before: Snapshot,
+  { deployment }: StackHistory,
+): boolean {
+  const key = service ?? "";
+  const former = getOwnProperty(before.services, key);
+  if (service === undefined ? Object.keys(before.services).length === 0 : !former) return false;
+
+  const present = getOwnProperty(snapshotOf({ compose: file, contents }).services, key);
+  const isSame = (kind: "settings" | "variables", name: string) =>
+    getOwnProperty(former?.[kind], name) === getOwnProperty(present?.[kind], name);
+  return wasIn({
+    definition: deployment && treeOf(getOwnProperty(treeOf(treeOf(deployment.compose).services), key)),
+    hasSameSetting: name => isSame("settings", name),
+    hasSameVariable: name => isSame("variables", name),
+  });
+}

@@ -1,0 +1,106 @@
+/** Deploys the stack `shop` from a temporary folder under mocks, and gives each run the state of an earlier run. */
+import { mkdtempSync, realpathSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import * as path from "node:path";
+
+import { SwarmCluster, type SwarmClusterArgs, SwarmStack, type SwarmStackArgs } from "../../../components";
+import * as errors from "../../../components/common/errors";
+import * as buildx from "../../../components/stack/build/buildx";
+import { commitAll, gitIn } from "../../checkout";
+import { CLUSTER, ONE_NODE } from "./cluster";
+import { type Contents, save } from "./compose/folder";
+import { quiet, type Recording, startRecording } from "./mocks";
+import { after } from "./next-up";
+
+export interface Run extends Recording {
+  /** The error, if the run was refused. `state` is then that of the last run. */
+  readonly refusal?: string;
+  /** The services whose images the run has built. */
+  readonly built: string[];
+}
+
+export interface RunOptions {
+  readonly last?: Recording;
+  readonly args?: Partial<SwarmStackArgs>;
+  /** Puts a cluster with these arguments into the program. */
+  readonly cluster?: Partial<SwarmClusterArgs>;
+  readonly preview?: boolean;
+  /** Deploys only the cluster. */
+  readonly withoutStack?: boolean;
+}
+
+const START = process.cwd();
+const { raise } = errors;
+
+/** Runs each test of the file in a new Git repository. */
+export function useCheckout(): void {
+  beforeEach(() => {
+    process.chdir(realpathSync(mkdtempSync(path.join(tmpdir(), "deployments-"))));
+    gitIn(process.cwd(), "init");
+  });
+  afterEach(() => {
+    jest.restoreAllMocks();
+    const folder = process.cwd();
+    process.chdir(START);
+    rmSync(folder, { recursive: true });
+  });
+}
+
+/** Writes files, and commits all that `.gitignore` allows. */
+export function commit(files: Contents): void {
+  commitAll(save(process.cwd(), files), "Edit");
+}
+
+export async function deployShop({
+  last,
+  args,
+  cluster,
+  preview,
+  withoutStack,
+}: RunOptions = {}): Promise<Run> {
+  const world = await startRecording({ preview, answers: last && after(last) });
+  const built: string[] = [];
+  jest.spyOn(buildx, "whyNoBuildx").mockResolvedValue(undefined);
+  jest.spyOn(buildx, "isDockerStopped").mockReturnValue(false);
+  jest.spyOn(buildx, "isPushed").mockResolvedValue(false);
+  jest
+    .spyOn(buildx, "runBuild")
+    .mockImplementation(({ service }) => Promise.resolve(void built.push(service)));
+
+  // A rejected Output would fail the test, so the first refusal is noted, and what follows it is discarded.
+  let refused: Partial<Run> | undefined;
+  jest.spyOn(errors, "raise").mockImplementation((...given) => {
+    try {
+      raise(...given);
+    } catch (error) {
+      refused ??= { refusal: (error as Error).message, built: [...built], state: last?.state ?? {} };
+    }
+  });
+
+  const access = cluster
+    ? new SwarmCluster("demo", { ...CLUSTER, ...ONE_NODE, ...cluster }).access
+    : { host: "127.0.0.1", privateKey: "KEY" };
+  if (!withoutStack) new SwarmStack("shop", { cluster: access, compose: "compose.yaml", ...args });
+  await quiet();
+  return { ...world, built, ...refused };
+}
+
+/** Returns the state after a deployment has failed on the manager, which removes its Command. */
+export function failed(run: Recording): Recording {
+  const kept = Object.entries(run.state).filter(([urn]) => !urn.endsWith("-stack-deploy"));
+  return { ...run, state: Object.fromEntries(kept) };
+}
+
+/** Returns the state as version 0.12.0 writes it, without any record of hazards. */
+export function unrecorded(run: Recording): Recording {
+  const strip = (stdin: string) =>
+    JSON.stringify(
+      JSON.parse(stdin, (key, value: unknown) => (["hazards", "accepted"].includes(key) ? undefined : value)),
+    );
+  const state = Object.entries(run.state).map(([urn, { outputs }]) =>
+    /-stack-(deploy|mounts)$/.test(urn)
+      ? ([urn, { outputs: { ...outputs, stdin: strip(String(outputs.stdin)) } }] as const)
+      : ([urn, { outputs }] as const),
+  );
+  return { ...run, state: Object.fromEntries(state) };
+}
