@@ -2,10 +2,10 @@
 # Initialises the swarm on the first manager. If the swarm already exists, the script only reports it. A higher GENERATION
 # recovers from a lost quorum, with the functions in shared/recovery.sh.
 # In: ADVERTISE (ip:port), LISTEN (ip:port), DATA_PATH (ip or empty), DATA_PATH_PORT, POOLS (CIDRs, as words), POOL_SIZE and
-#     INGRESS_SIZE (prefix lengths), BOOT_SECONDS, GENERATION, OTHERS (the other managers, a line each: name and ip:port; the name
-#     "-" means the control endpoint), RESTORE (the input of restore-backup.py, as JSON; secret; empty if the swarm does not
-#     begin with a backup), REPORT (the input of report-swarm.py, as JSON), IS_FORMER_MEMBER and CLUSTER (see
-#     shared/other-swarm.sh; CLUSTER is empty unless this Pulumi stack has had a swarm).
+#     INGRESS_SIZE (prefix lengths), AVAILABILITY, BOOT_SECONDS, GENERATION, OTHERS (the other managers, a line each: name and
+#     ip:port; the name "-" means the control endpoint), RESTORE (the input of restore-backup.py, as JSON; secret; empty if
+#     the swarm does not begin with a backup), REPORT (the input of report-swarm.py, as JSON), IS_FORMER_MEMBER and CLUSTER
+#     (see shared/other-swarm.sh; CLUSTER is empty unless this Pulumi stack has had a swarm).
 # Out: the output of report-swarm.py.
 . shared/host.sh
 . shared/host-firewall.sh
@@ -34,6 +34,7 @@ init() {
     --default-addr-pool-mask-length "$POOL_SIZE")
   for pool in $POOLS; do arguments+=(--default-addr-pool "$pool"); done
   [[ -z $DATA_PATH ]] || arguments+=(--data-path-addr "$DATA_PATH")
+  [[ $# != 0 || $AVAILABILITY == active ]] || arguments+=(--availability "$AVAILABILITY")
   # Create the marker file only for a new swarm. With --force-new-cluster the host already has a swarm, which the next run
   # must not mistake for an interrupted initialisation.
   (($# > 0)) || mark_initialising

@@ -7,13 +7,14 @@ Out: an empty JSON object.
 
 from shared.progress import run_step
 from shared.removal import demote
-from shared.swarm import require_manager_of
+from shared.swarm import membership_lock, require_manager_of
 
 
 def main(node: str, cluster: str, ids: list[str]) -> None:
     require_manager_of(node, cluster)
-    for node_id in ids:
-        demote(node, node_id)
+    with membership_lock(node):
+        for node_id in ids:
+            demote(node, node_id)
     print("{}")
 
 

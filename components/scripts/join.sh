@@ -13,6 +13,7 @@
 . shared/host.sh
 . shared/host-firewall.sh
 . shared/other-swarm.sh
+. shared/own-address.sh
 . shared/port-responder.sh
 . shared/repair.sh
 . shared/api-server.sh
@@ -27,6 +28,7 @@ main() {
   [[ ! ${LISTED-} ]] || repair_node
   wait_for_host "$BOOT_SECONDS"
   refuse_other_swarm
+  [[ ! $IS_FIRST ]] || refuse_address_in_use
   # A global service starts as soon as the node has joined.
   [[ ! ${STORE_PORT-} ]] || install_store "$ROLE" "${ADVERTISE%:*}" "$STORE_PORT"
   if [[ ${TUNNEL_ADDRESS-} ]]; then

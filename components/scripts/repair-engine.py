@@ -1,6 +1,6 @@
 """Sets aside the fewest of Docker's files with which the engine works: see repair/__init__.py.
 
-Arguments: the node's name, and Docker's data root.
+Arguments: the node's name, and Docker's data root. With `--check`, it only says whether it may try.
 Out: the name of each replica's newest container. If the engine still fails, the exit status is NO_HELP,
     all files are back in their places, and stdout may have the reason.
 """
@@ -14,7 +14,7 @@ from pathlib import Path
 from repair import RepairError
 from repair.containers import Container, foreign_containers, newest_tasks, read_containers, stop_containers
 from repair.parts import VOLUME_DATABASE, Part, trials
-from repair.renames import Renames
+from repair.renames import Renames, unmount_containers
 from repair.volume_database import describe_volumes, new_database
 
 from shared.progress import fail, say
@@ -34,11 +34,21 @@ def stop_engine(who: str) -> None:
         fail(who, "Docker could not be stopped. See 'journalctl -u docker', then run 'pulumi up' again")
 
 
+def hides_processes(trial: list[Part]) -> bool:
+    return any(part.hides_processes for part in trial)
+
+
+def end_containers(who: str, root: Path) -> None:
+    """Stops and unmounts the containers that have outlived their engine."""
+    stop_containers(who, read_containers(root))
+    unmount_containers(root)
+
+
 def set_aside(who: str, root: Path, trial: list[Part], containers: list[Container], renames: Renames) -> None:
     paths = [path for part in trial for path in part.paths]
     database = root / VOLUME_DATABASE
-    if any(part.hides_processes for part in trial):
-        stop_containers(who, containers)
+    if hides_processes(trial):
+        end_containers(who, root)
 
     with ExitStack() as stack:
         # The new database is ready first, so that no interruption leaves the volumes without their options.
@@ -51,9 +61,11 @@ def set_aside(who: str, root: Path, trial: list[Part], containers: list[Containe
             renames.set_aside(path)
 
 
-def put_back(who: str, renames: Renames) -> None:
+def put_back(who: str, root: Path, trial: list[Part], renames: Renames) -> None:
     stop_engine(who)
     try:
+        if renames.paths and hides_processes(trial):
+            end_containers(who, root)
         renames.put_back()
     except (RepairError, OSError) as error:
         fail(
@@ -75,7 +87,7 @@ def helps(who: str, root: Path, trial: list[Part], containers: list[Container]) 
         works = run_function(who, "starts_and_works")
     finally:
         if not works:
-            put_back(who, renames)
+            put_back(who, root, trial, renames)
 
     if works:
         folders = sorted({path.parent for path in renames.paths})
@@ -84,13 +96,22 @@ def helps(who: str, root: Path, trial: list[Part], containers: list[Container]) 
     return works
 
 
-def main(who: str, root: Path) -> int:
-    containers = read_containers(root)
-    if foreign := foreign_containers(containers):
-        print(f"the host has containers that are not tasks of the swarm: {', '.join(foreign)}")
-        return NO_HELP
+def obstacle(root: Path, containers: list[Container]) -> str:
+    """Returns why no file may be set aside on this host, or an empty string."""
+    # Docker's unit may name another data root than daemon.json does.
+    if not (root / "containers").is_dir():
+        return f"{root} does not seem to be Docker's data root"
+    foreign = ", ".join(foreign_containers(containers))
+    return foreign and f"the host has containers that are not tasks of the swarm: {foreign}"
 
-    reason = ""
+
+def main(who: str, root: Path, is_check: bool) -> int:
+    containers = read_containers(root)
+    reason = obstacle(root, containers)
+    if reason or is_check:
+        print(reason)
+        return NO_HELP if reason else 0
+
     for trial in trials(root):
         try:
             if helps(who, root, trial, containers):
@@ -105,4 +126,4 @@ def main(who: str, root: Path) -> int:
 # A time limit or a lost connection must not end the script before it has put the files back.
 for ending in (signal.SIGTERM, signal.SIGHUP):
     signal.signal(ending, lambda *_: sys.exit(1))
-sys.exit(main(sys.argv[1], Path(sys.argv[2])))
+sys.exit(main(sys.argv[1], Path(sys.argv[2]), "--check" in sys.argv[3:]))

@@ -227,3 +227,9 @@ describe("the first generation", () => {
     expect(host.read("state/membership")).toBe("0\n");
   });
 });
+
+test("a new swarm begins with the first manager's availability", async () => {
+  const host = new FakeHost();
+  await bootstrap(host, { AVAILABILITY: "drain" });
+  expect(host.engine.changes[0]).toMatch(/^init .* --availability drain$/);
+});

@@ -34,7 +34,7 @@ async function reportOf(host: FakeHost, paths: readonly string[] = []): Promise<
     PATHS: paths.map(file => host.path(file)).join("\n"),
   });
   const lines = stdout.replaceAll(host.directory, "").replaceAll("disk: ", "").trimEnd().split("\n");
-  expect(lines.slice(-3)).toEqual(["report complete", "advertises: 10.110.0.60", "me"]);
+  expect(lines.slice(-3)).toEqual(["report complete", "advertises: 127.0.0.60", "me"]);
   return lines.slice(0, -3);
 }
 

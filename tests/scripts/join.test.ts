@@ -37,6 +37,15 @@ describe("an inactive host", () => {
     },
   );
 
+  test("does not join as the first manager if another manager responds at its address", async () => {
+    const host = new FakeHost();
+    const { stderr } = await join(host, { IS_FIRST: "true", ROLE: "manager", ADVERTISE: other });
+    expect(stderr).toContain(
+      `error: has not joined, because another host responds at its address, ${other}.`,
+    );
+    expect(host.engine.changes).toEqual([]);
+  });
+
   test("tries the next peer when one refuses, and says why it was refused", async () => {
     const host = new FakeHost();
     host.engine.when(/join$/, times => (times === 1 ? refuse("node is no manager", 503) : undefined));

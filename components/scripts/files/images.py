@@ -10,6 +10,7 @@ from functools import partial
 
 from files import FilesError
 from shared.engine import ask
+from shared.service_labels import CHECK_LABEL
 
 COPY_SECONDS = 20
 # How many of the changed files are compared with the volume's.
@@ -23,7 +24,7 @@ Files = Mapping[str, str]
 def opened_image(image: str) -> Iterator[str]:
     """Yields the ID of a temporary container that never starts, from which an image's files can be copied."""
     body = {"Image": image, "Entrypoint": ["/dev/null/read"], "HostConfig": {"NetworkMode": "none"}}
-    container = ask("POST", "/containers/create", body)["Id"]
+    container = ask("POST", "/containers/create", {**body, "Labels": {CHECK_LABEL: ""}})["Id"]
     try:
         yield container
     finally:

@@ -10,10 +10,9 @@ from pathlib import Path
 from repair import RepairError
 from shared.engine import Json
 from shared.progress import WAIT_SECONDS, wait_until
+from shared.service_labels import CHECK_LABEL
 
 TASK_LABEL = "com.docker.swarm.task.id"
-# `create_and_remove_container` in shared/engine.sh creates a container with this label.
-CHECK_LABEL = "digitalocean-swarm.check"
 PROC = Path(os.environ.get("PROC", "/proc"))
 # Has a folder for each running container, in a folder for each of containerd's namespaces.
 CONTAINERD_TASKS = Path(os.environ.get("CONTAINERD_TASKS", "/run/containerd/io.containerd.runtime.v2.task"))

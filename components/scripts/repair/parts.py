@@ -42,17 +42,19 @@ def trials(root: Path) -> list[list[Part]]:
 def rebuildable_parts(root: Path) -> list[Part]:
     """Returns the parts that this host has."""
     containerd = [containerd_root(), root / "containerd/daemon"]
-    # Each storage driver has a folder in `image`. The containerd image store has no storage driver.
+    # Each storage driver has a folder in `image`. It stays after a switch to containerd's store.
     drivers = [layers.parent.name for layers in sorted(root.glob("image/*/layerdb"))]
     layers = [root / driver for driver in drivers] + [root / "image" / driver for driver in drivers]
     caches = [root / "buildkit", root / "content", root / "image/identity-cache.db"]
-    images = [root / "containers", *(layers or containerd)]
+    has_snapshots = any(any(folder.glob("*.snapshotter.*/snapshots/*")) for folder in containerd)
+    is_store = has_snapshots or not drivers
+    images = [root / "containers", *layers, *(containerd if is_store else [])]
 
     parts = [
         Part("the network database", existing([root / "network/files/local-kv.db"])),
         Part("the caches", existing(caches)),
         Part("the volume database", existing([root / VOLUME_DATABASE])),
-        Part("containerd's databases", existing(containerd if drivers else []), hides_processes=True),
+        Part("containerd's databases", existing([] if is_store else containerd), hides_processes=True),
         Part("the images with their containers", existing(images), has_images=True, hides_processes=True),
     ]
     return [part for part in parts if part.paths]

@@ -3,6 +3,7 @@
 import os
 import re
 import shutil
+import subprocess
 import time
 from pathlib import Path
 
@@ -11,6 +12,8 @@ from repair import RepairError
 MOUNTS = Path(os.environ.get("MOUNTS", "/proc/self/mountinfo"))
 # shared/set-aside.sh gives the swarm folder the same suffix.
 KEPT = ".damaged-"
+# Matches the mounts of a container, relative to Docker's data root.
+CONTAINER_MOUNT = r"(containers/\w{64}/.+|[^/]+/[\w-]+/merged)"
 
 
 class Renames:
@@ -49,9 +52,25 @@ class Renames:
             self.paths.pop()
 
 
+def unmount_containers(root: Path) -> None:
+    """Unmounts what a killed engine has left mounted for its containers, such as their secrets. Call it once
+    the containers have stopped. root: Docker's data root."""
+    for mount_point in sorted(mount_points(), reverse=True):
+        if re.fullmatch(re.escape(f"{root.resolve()}/") + CONTAINER_MOUNT, str(mount_point)):
+            result = subprocess.run(
+                ["umount", "--lazy", mount_point], capture_output=True, text=True, check=False
+            )
+            if result.returncode != 0:
+                raise RepairError(f"a stopped container is still mounted: {result.stderr.strip()}")
+
+
 def has_mount_point(path: Path) -> bool:
     """Returns whether a path is a mount point, or contains a mount point."""
+    return any(mount_point.is_relative_to(path) for mount_point in mount_points())
+
+
+def mount_points() -> list[Path]:
     fields = (line.split(b" ")[4] for line in MOUNTS.read_bytes().splitlines())
     # The kernel writes a space, for example, as an octal number.
     decoded = (re.sub(rb"\\([0-7]{3})", lambda code: bytes([int(code[1], 8)]), field) for field in fields)
-    return any(Path(os.fsdecode(mount_point)).is_relative_to(path) for mount_point in decoded)
+    return [Path(os.fsdecode(mount_point)) for mount_point in decoded]

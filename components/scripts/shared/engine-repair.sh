@@ -16,6 +16,7 @@ engine_does_not_start() { [[ ! $SWARM_STATE ]] && { engine_has_failed || ! syste
 host_fault() {
   local folder free_kib free_inodes
   local -r root=$(data_root)
+  [[ $(systemctl is-enabled docker.service 2>/dev/null) != masked* ]] || { echo "Docker's unit is masked" && return; }
   for folder in $(block_volume_folders); do
     mountpoint -q "$folder" || { echo "its block volume is not mounted at $folder" && return; }
   done
@@ -34,7 +35,7 @@ repair_engine() {
   has_python || { OBSTACLE='the repair needs Python 3.9 or newer' && return 1; }
 
   output=$(python3 -ES repair-engine.py "$NODE" "$root") || status=$?
-  ((status == 0 || status == no_help)) || exit "$status"
+  ((status == 0 || status == no_help)) || output='the repair has failed with the error above'
   ((status == 0)) || { OBSTACLE=$output && return 1; }
 
   read_swarm_state
@@ -45,24 +46,27 @@ repair_engine() {
 # containers. Names the containers for which that is too late.
 save_former_tasks() {
   local name present unsaved=()
-  present=$(timeout 30 docker ps --all --format '{{.Names}}') || present=
-  # The engine works again, so a failure here must not end the repair.
-  (save_files) || present=
+  # The engine works again, so a failure here must not end the repair. A container that is still there has been saved.
+  (save_files) && present=$(timeout 30 docker ps --all --format '{{.Names}}') || present=
   for name in $1; do grep -qFx -- "$name" <<<"$present" || unsaved+=("$name"); done
   ((${#unsaved[@]} == 0)) ||
     say "warning: the files outside volumes could not be saved from these containers on $NODE: ${unsaved[*]}. If you need such a file, look in the folders that were set aside"
 }
 
+# Leaves Docker's unit as it was found: failed, and with Docker's error in its journal.
+restore_unit() {
+  allow_start
+  systemctl start --no-block docker.service 2>/dev/null || true
+}
+
 # fail_unrepaired PROBLEM: starts Docker with its former files, and fails with the next step.
 fail_unrepaired() {
-  allow_start
-  # This leaves the unit as it was found: failed, and with Docker's error in its journal.
-  systemctl start --no-block docker.service 2>/dev/null || true
+  restore_unit
   fail "$1. The node keeps its files, and was not repaired, because ${OBSTACLE:-Docker also fails without the files that it can rebuild}. Fix that error, or replace the node: see 'Docker cannot be repaired' in docs/recovery.md"
 }
 
 # A repaired node must return after its next reboot.
-enable_engine() { systemctl is-enabled --quiet docker.service || systemctl enable --quiet docker.service; }
+enable_engine() { [[ $(systemctl is-enabled docker.service 2>/dev/null) != disabled ]] || systemctl enable --quiet docker.service; }
 
 has_containerd_unit() { systemctl cat containerd.service &>/dev/null; }
 

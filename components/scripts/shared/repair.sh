@@ -66,8 +66,12 @@ repair_failed_engine() {
   if [[ ! $(functions_of_panic) =~ swarmkit|etcd\.io[^[:space:]]*/raft ]]; then
     say "Docker does not start: $error"
     may_be_starting=yes
-    starts_after_restart || repair_engine || SWARM_STATE=
-    [[ $SWARM_STATE || ${LISTED-} ]] || fail_unrepaired "Docker has failed: $error"
+    starts_after_restart || repair_engine && return
+    SWARM_STATE=
+    # Setting the swarm folder aside may still help.
+    [[ ${LISTED-} && $(ls -A "$(swarm_folder)" 2>/dev/null) ]] || fail_unrepaired "Docker has failed: $error"
+    may_be_starting=
+    restore_unit
   elif [[ ! ${LISTED-} ]]; then
     refuse_repair "Docker fails on a file in its swarm folder ($error), and no manager has a leader. Follow the advice of 'digitalocean-swarm status'"
   fi
@@ -76,12 +80,19 @@ repair_failed_engine() {
 repair_defect() {
   local -r defect=$(engine_defect "$(data_root)")
   [[ $defect ]] || return 0
+  local obstacle='the repair needs Python 3.9 or newer'
+  if ! has_python || ! obstacle=$(python3 -ES repair-engine.py "$NODE" "$(data_root)" --check); then
+    say "warning: Docker $defect on $NODE, and was not repaired, because $obstacle"
+    return
+  fi
   require_sound_host
   # The other managers may be repaired at the same time. The only manager has no quorum to lose.
   [[ " ${LISTED-} " != *:manager:works\ * || ! $WORKING_MANAGERS ]] ||
     refuse_repair "the swarm still counts on this manager, although Docker $defect. Follow the advice of 'digitalocean-swarm status'"
 
   say "Docker $defect"
+  # An engine with a defect may be unable to copy files. repair_engine names the containers that are lost.
+  (save_files) || true
   may_be_starting=yes
   starts_after_restart || repair_engine || fail_unrepaired "Docker $defect"
 }

@@ -86,3 +86,7 @@ CALLER_LABEL = "digitalocean-swarm.asked-by"
 def is_off(value: str) -> bool:
     """Returns whether a user has set a boolean label to false."""
     return value.strip().lower() in ("false", "no", "off", "0")
+
+
+# On a temporary container that never starts. shared/engine.sh has the same label.
+CHECK_LABEL = "digitalocean-swarm.check"

@@ -1,4 +1,5 @@
 import * as assert from "node:assert/strict";
+import { isDeepStrictEqual } from "node:util";
 
 import { local, remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
@@ -92,6 +93,8 @@ export class SwarmContext {
    */
   private readonly copies: ReadonlyMap<SwarmNode, Copies>;
   private readonly copiesOfManagers: Copies;
+  /** The triggers of each node's upload, in the program and in the state. */
+  private readonly uploadTriggers = new Map<SwarmNode, Record<"wanted" | "applied", unknown>>();
 
   /**
    * Prepares the SSH connections to the swarm's hosts, and registers the uploads of the scripts.
@@ -213,6 +216,7 @@ export class SwarmContext {
       const connection = this.to(node, "create");
       const opts = { parent: this.parent, ...this.redial?.options };
       const upload = copyScripts(`${this.namePrefix}-${node.name}-scripts`, { connection, triggers }, opts);
+      this.uploadTriggers.set(node, { wanted: triggers, applied: upload.triggers });
       this.watch(node, upload);
       return upload;
     });
@@ -245,9 +249,10 @@ export class SwarmContext {
     return this.connections.to(address, hostKey);
   }
 
-  /** Resolves once a node's host has the scripts. */
-  public async uploadTo(node: SwarmNode): Promise<void> {
-    await known(this.copies.get(node)?.apply(resources => pulumi.all(resources.map(({ urn }) => urn))));
+  /** Waits for the upload to a manager. Returns false if Pulumi has skipped that upload, as `--target` can make it. */
+  public async uploadTo(node: SwarmNode): Promise<boolean> {
+    const { applied, wanted } = this.uploadTriggers.get(node) ?? assert.fail();
+    return isDeepStrictEqual(await known(applied), await known(wanted));
   }
 
   /** Returns the connection to the chosen manager, once that manager has the scripts. */

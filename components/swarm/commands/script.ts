@@ -73,6 +73,7 @@ export interface Inputs {
     readonly INGRESS_SIZE: number;
     readonly BOOT_SECONDS: number;
     readonly GENERATION: number;
+    readonly AVAILABILITY: Availability;
     readonly OTHERS: string;
     /** Secret. */
     readonly RESTORE: string;

@@ -21,8 +21,8 @@ const STATE_SECONDS = 60;
 const DEMOTION_SECONDS = 7 * BOUNDS.WAIT_SECONDS;
 const TOKEN_SECONDS = 15;
 /** How often a login is tried that is needed. The same update may have opened the firewall a moment ago. */
-const LOGIN_ROUNDS = 4;
-const PAUSE_MS = 5000;
+export const LOGIN_ROUNDS = 4;
+export const PAUSE_MS = 5000;
 
 /** A host that is, or was, a manager. */
 export interface ManagerLogin {

@@ -16,15 +16,21 @@ import { mayRepair, repairHost } from "./repair-host";
 
 /**
  * Repairs the engines of the managers on which Docker does not respond, without which the swarm may have no leader. That
- * needs no report of the swarm, because it changes no swarm folder. Returns whether there was any such manager.
+ * needs no report of the swarm, because it changes no swarm folder.
+ * @returns Whether any repair has succeeded. That may give the swarm a leader, with which the other managers can be repaired.
+ * @throws UserError with the first error, if all repairs have failed.
  */
 export async function repairEngines(context: SwarmContext, clusterId: string): Promise<boolean> {
   const managers = await joinedManagers(context);
   const { states } = await engineStates(await loginsOf(context, managers));
   const stopped = managers.filter(({ name }) => states.get(name)?.state === "");
 
-  await Promise.all(stopped.map(node => repair(context, node, clusterId)));
-  return stopped.length > 0;
+  const repairs = stopped.map(node => repair(context, node, clusterId));
+  const results = await Promise.allSettled(repairs);
+  if (results.some(({ status }) => status === "fulfilled")) return true;
+
+  await Promise.all(repairs);
+  return false;
 }
 
 /**

@@ -3,7 +3,7 @@ import * as assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 
 import { lastOutput } from "../../last-state/outputs";
-import type { HostFacts, Role } from "../../nodes/node";
+import type { HostFacts, Role, SwarmNode } from "../../nodes/node";
 import type { Run, SwarmContext } from "../commands/context";
 import { relayWarnings, resultOf } from "../commands/result";
 import { BOUNDS, input, type Inputs } from "../commands/script";
@@ -87,10 +87,18 @@ interface Target extends Pick<Run, "on" | "about"> {
   readonly others: pulumi.Input<string>;
   /** Whether a recovery may take the host out of whatever swarm it is in. */
   readonly isFormer: pulumi.Input<boolean>;
+  readonly availability: SwarmNode["availability"];
 }
 
 function firstTarget({ firstManager }: SwarmContext): Target {
-  return { on: firstManager, about: firstManager.name, host: firstManager.host, others: "", isFormer: false };
+  return {
+    on: firstManager,
+    about: firstManager.name,
+    host: firstManager.host,
+    others: "",
+    isFormer: false,
+    availability: firstManager.availability,
+  };
 }
 
 /**
@@ -114,19 +122,21 @@ function recoveryTarget(context: SwarmContext): Target {
       ].join("\n"),
     );
   const isFormer = position.apply(index => isFormerMember(context, managers[index] ?? assert.fail()));
-  return { on: { position }, about: chosen.name, host: chosen.facts, others, isFormer };
+  // A new swarm always begins on the first manager.
+  const { availability } = context.firstManager;
+  return { on: { position }, about: chosen.name, host: chosen.facts, others, isFormer, availability };
 }
 
 /** Returns the input of bootstrap.sh. Secret, if the swarm is restored from a backup. */
 function bootstrapInput(
   { settings, args, namePrefix }: SwarmContext,
-  { host, others, isFormer }: Target,
+  { host, others, isFormer, availability }: Target,
   report: pulumi.Output<string>,
 ): pulumi.Output<string> {
   const lastId = lastOutput("Swarm", namePrefix, "clusterId").then(id => (typeof id === "string" ? id : ""));
   return pulumi
-    .all([host, others, settings.addressPools, args.backup?.restore, report, lastId, isFormer])
-    .apply(([facts, OTHERS, pools, backup, REPORT, CLUSTER, isFormerHost]) => {
+    .all([host, others, settings.addressPools, args.backup?.restore, report, lastId, isFormer, availability])
+    .apply(([facts, OTHERS, pools, backup, REPORT, CLUSTER, isFormerHost, AVAILABILITY]) => {
       const { advertise, listen, dataPath } = engineAddresses(facts, settings);
       const addresses = { ADVERTISE: advertise, LISTEN: listen, DATA_PATH: dataPath };
       return input({
@@ -139,6 +149,7 @@ function bootstrapInput(
         GENERATION: settings.generation,
         CLUSTER,
         IS_FORMER_MEMBER: isFormerHost ? "true" : "",
+        AVAILABILITY,
         OTHERS,
         RESTORE: backup ? input({ ...addresses, ...backup } satisfies Inputs["restore-backup"]) : "",
         REPORT,

@@ -87,7 +87,7 @@ function noRepairError(failures: readonly Failure[]): string {
       "Check that OpenSSH's client is installed, and run `digitalocean-swarm status`"
     );
   return (
-    `no node was restarted or taken out of the swarm, because no manager has reported a leader:${listFailures(failures)}\n` +
+    `no node was taken out of the swarm, because no manager has reported a leader:${listFailures(failures)}\n` +
     "Run `digitalocean-swarm status`, and bring back more than half of the managers. " +
     'If that is not possible, follow "The quorum is lost" in docs/recovery.md'
   );

@@ -24,6 +24,7 @@ export const BOOTSTRAP: Inputs["bootstrap"] = {
   GENERATION: 0,
   CLUSTER: "the-cluster",
   IS_FORMER_MEMBER: "true",
+  AVAILABILITY: "active",
   OTHERS: "",
   RESTORE: "",
   REPORT: input(REPORT),

@@ -81,7 +81,7 @@ function info(engine: FakeEngine, view: string): string {
       manager,
       nodeId || "-",
       (manager && hasLeader && swarm.ID) || "-",
-      "10.110.0.60",
+      "127.0.0.60",
       error,
     ].join(" ");
   if (view.includes("{{println .NodeID .Addr}}"))

@@ -9,7 +9,7 @@ export const JOIN: Inputs["join"] = {
   AVAILABILITY: "active",
   MANAGERS: "",
   TOKEN,
-  ADVERTISE: "10.110.0.60:2377",
+  ADVERTISE: "127.0.0.60:2377",
   DATA_PATH: "",
   LISTEN: "0.0.0.0:2377",
   DATA_PATH_PORT: 4789,
@@ -21,4 +21,4 @@ export const JOIN: Inputs["join"] = {
 };
 
 /** Returns what join.sh prints on a host without data. */
-export const joinedAs = (nodeId: string) => `disk: report complete\nadvertises: 10.110.0.60\n${nodeId}\n`;
+export const joinedAs = (nodeId: string) => `disk: report complete\nadvertises: 127.0.0.60\n${nodeId}\n`;

@@ -38,7 +38,7 @@ const repair = (host: FakeHost, more = {}) =>
       IS_FORMER_MEMBER: "true",
       IS_FIRST: "true",
       IS_REPAIR: "true",
-      ADVERTISE: "10.110.0.10:2377",
+      ADVERTISE: "127.0.0.10:2377",
       BOOT_SECONDS: 1,
       ...more,
     },
@@ -97,6 +97,14 @@ test.each([
   expect((await repair(host)).stderr).toMatch(expected);
 });
 
+test("a working host with its own container is not restarted for a defect", async () => {
+  const host = withContainer(hostWithDamaged(), "mine", {});
+  host.engine.when(/^docker create/, () => refuse("invalid database"));
+  const { code, stderr } = await repair(host);
+  expect([code, host.calls().filter(call => /^systemctl (stop|kill)/.test(call))]).toEqual([0, []]);
+  expect(stderr).toMatch(/warning: .* was not repaired, because .* not tasks of the swarm: mine/);
+});
+
 test("a mount point stays in its place", async () => {
   const host = hostWithDamaged(IMAGES);
   host.write("mounts", `30 1 8:1 / ${host.path("containerd")} rw - ext4 /dev/sda rw\n`);
@@ -117,7 +125,7 @@ test("a container that has outlived its engine is stopped before containerd forg
 });
 
 test("a repaired engine starts at the next boot", async () => {
-  const host = hostWithDamaged().write("disabled", "");
+  const host = hostWithDamaged().write("unit-state", "disabled");
   await repair(host);
   expect(host.calls()).toContain("systemctl enable --quiet docker.service");
 });
@@ -138,6 +146,7 @@ test.each<[string, (host: FakeHost) => unknown, RegExp]>([
     host => host.write("out-journalctl", "Starting\nunable to configure the Docker daemon with file\n"),
     /Docker's configuration is wrong: unable to configure/,
   ],
+  ["its unit is masked", host => host.write("unit-state", "masked"), /unit is masked/],
   ["the disk is full", host => host.write("bin/df", "#!/bin/bash\necho; echo 4096 12%"), /is full/],
   [
     "a block volume is missing",

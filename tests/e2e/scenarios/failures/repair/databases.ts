@@ -35,14 +35,16 @@ async function create(cluster: Cluster, node: string): Promise<void> {
   const file = {
     services: {
       ...services,
-      db: { ...placed(services.db), image: undefined, build: "db" },
+      db: { ...placed(services.db), image: undefined, build: "db", secrets: ["password"] },
       files: placed(services.files),
       queue: placed(services.queue),
     },
+    secrets: { password: { file: "password" } },
     volumes: { ...volumes, files: { driver_opts: { type: "none", o: "bind", device: "/srv/files" } } },
   };
   const folder = save(path.join(world.dir, "app"), {
     "compose.yaml": JSON.stringify(file),
+    password: "made-up",
     "db/Dockerfile": "FROM lab/workload:1\nCOPY Dockerfile /built\n",
   });
 
@@ -68,11 +70,12 @@ async function create(cluster: Cluster, node: string): Promise<void> {
   world.selection.setup.isSpoiled = false;
 }
 
+/** Kills Docker, whose tasks keep running with their mounts, and overwrites some files. */
 const overwrite = (cluster: Cluster, node: string, files: readonly string[]): Promise<string> =>
   onNode(
     cluster,
     node,
-    `${STOP_DOCKER} containerd.service
+    `systemctl kill --signal SIGKILL docker.service; ${STOP_DOCKER} containerd.service
      for file in ${files.join(" ")}; do head -c 20000 /dev/urandom >$file; done
      ${START_DOCKER}`,
   );
@@ -98,13 +101,15 @@ function knownCases(node: string): Cases {
     );
   };
 
-  const powerCut: Case = async cluster => {
+  const severalDatabases: Case = async cluster => {
     const isSameNode = await remember(cluster, [node], "membership", "volumes");
     await overwrite(cluster, node, [NETWORK_DATABASE, VOLUME_DATABASE, CONTAINERD_DATABASE]);
     const output = outputOf(await repair(cluster));
 
     await isSameNode();
     assert.match(output, /Docker works again without/);
+    const servers = await onNode(cluster, node, "pgrep --count --full '^sleep 100000$'");
+    assert.equal(servers, await onNode(cluster, node, "docker ps --quiet --filter name=app_ | wc -l"));
     const label = `docker volume inspect --format '{{index .Labels "com.docker.stack.namespace"}}' app_db`;
     assert.equal(await onNode(cluster, node, label), "app");
   };
@@ -135,7 +140,7 @@ function knownCases(node: string): Cases {
 
   return {
     "network-database": networkDatabase,
-    "power-cut": powerCut,
+    "several-databases": severalDatabases,
     "disabled-engine": disabledEngine,
     "wrong-configuration": wrongConfiguration,
   };
