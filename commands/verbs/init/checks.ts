@@ -12,11 +12,12 @@ import { HIDDEN, referencedNames } from "../../../components/stack/compose/load/
 import { displayPathOf, isLocal } from "../../../components/stack/compose/translate/folder-kinds";
 import { REMOVE_SOURCE } from "../../../components/stack/compose/translate/source-mounts";
 import { listOf, mapValues, treeOf } from "../../../components/stack/compose/tree";
+import { samplesIn } from "../../../components/stack/compose/weak-secrets";
 import { describeFolders } from "../../../components/stack/folders";
 import { closedPortWarnings, reservedPortErrors } from "../../../components/stack/ports";
 import { mayBePublic } from "../../values/secrecy";
 import type { Draft } from "./draft/draft";
-import { displayPath, samplesIn } from "./local-files";
+import { displayPath } from "./local-files";
 import { refuse } from "./questions";
 import { adviceToCopyIntoImage, undeployableCodeMounts, willContainProject } from "./review/mounts";
 

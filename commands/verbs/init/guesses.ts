@@ -92,16 +92,11 @@ export const OTHER_SWITCH = /(?<!(DISABLE|NO)_)DEBUG|_RELOAD$|^DISABLE_AUTH$/;
 export const SETTINGS_VARIABLE = /SETTINGS(_MODULE)?$|^FLASK_CONFIG$/;
 export const NO_PASSWORD = /_AUTH_METHOD=trust$|ALLOW_EMPTY_(ROOT_)?PASSWORD=(yes|true|1)$/;
 export const SECRET = /(PASS(WORD|WD)?|PWD|SECRET|TOKEN|KEY|KEY_BASE|SALT)$/i;
-/** A key that only the application itself checks, so that any random value works. */
-export const SIGNING_KEY =
-  /^((DJANGO|FLASK|APP|JWT|JWT_ACCESS|SESSION|COOKIE|AUTH|NEXTAUTH|BETTER|REFRESH|FORGOT|CONFIRM_EMAIL)_)*SECRET(_KEY(_BASE)?)?$/;
 /** Further secrets that a stack usually shares with nobody else. */
 export const INTERNAL_SECRET =
   /(JWT_SECRET|^(DB|DATABASE|POSTGRES|MYSQL|MARIADB|MONGO|REDIS)\w*_PASS(WORD)?)$/;
 /** The variables with which the official images of data stores create a login. */
 export const SERVER_PASSWORD = /^(POSTGRES|MYSQL|MARIADB|MONGO|REDIS|RABBITMQ)\w*_PASS(WORD)?$/;
-export const PLACEHOLDER = /change|example|sample|replace|your|dummy|xxx|^<.*>$/i;
-export const SAMPLE_SECRET = /password|insecure|secret|laptop|12345|(\b|_)(dev|local|test)/i;
 export const LOCAL_ADDRESS = /\b(localhost|127\.0\.0\.1|host\.docker\.internal)\b|\w\.(test|local)(?![\w.-])/;
 
 /** Service keys that Swarm lacks, and without which an application usually runs. */

@@ -7,7 +7,6 @@ import { git, gitFiles } from "../../../components/common/git";
 import { ErrorCollector } from "../../../components/stack/compose/errors";
 import { MAX_FILE_BYTES } from "../../../components/stack/compose/limits";
 import { Disk } from "../../../components/stack/compose/load/disk";
-import { SAMPLE_NAME } from "../../../components/stack/compose/load/env-file";
 import { CODE_FILE, unlessUnreadable } from "../../../components/stack/compose/translate/folders";
 import { DEPENDENCY_FOLDER, DEVELOPMENT } from "./guesses";
 
@@ -40,10 +39,6 @@ export function pathsIn(folder: string, depth = 1): string[] {
     return [file, ...(isEntered ? pathsIn(file, depth - 1) : [])];
   });
 }
-
-/** Returns a folder's sample env files, such as `.env.example`. */
-export const samplesIn = (folder: string): string[] =>
-  pathsIn(folder).filter(file => /\benv(\b|_)/.test(path.basename(file)) && SAMPLE_NAME.test(file));
 
 const CONFIG_FILE = /\.(ya?ml|toml|properties|prisma|ini|conf|sh)$|(settings|config)[^/]*\.json$/;
 const NOT_DEPLOYED =

@@ -9,13 +9,14 @@ import { lenientEntries, linesIn } from "../../../../components/stack/compose/lo
 import { isFile } from "../../../../components/stack/compose/load/files";
 import { isLocal } from "../../../../components/stack/compose/translate/folder-kinds";
 import { sourceMountsOf } from "../../../../components/stack/compose/translate/source-mounts";
+import { samplesIn } from "../../../../components/stack/compose/weak-secrets";
 import type { Draft } from "../draft/draft";
 import { containerEnvFilesOf, declaredEnvFilesOf, envFilesOf } from "../draft/env-files";
 import { isUnset, settingsOf } from "../draft/settings";
 import { type Change, namesOf, type Suggestion } from "../draft/suggestion";
 import type { ServiceView } from "../draft/view";
 import { DEVELOPMENT, PRODUCTION, PROXY } from "../guesses";
-import { displayPath, exactTextOf, samplesIn, textOf } from "../local-files";
+import { displayPath, exactTextOf, textOf } from "../local-files";
 import { isDataStore } from "../site/fronts";
 
 /** Pulumi passes the whole configuration in one environment variable, which Linux limits to 128 KiB. */

@@ -4,13 +4,18 @@ import * as path from "node:path";
 
 import { isCommitted } from "../../../../components/common/git";
 import { lenientEntries } from "../../../../components/stack/compose/load/env-lines";
+import {
+  isKnownToOthers,
+  NO_SECRET,
+  samplesIn,
+  SIGNING_KEY,
+} from "../../../../components/stack/compose/weak-secrets";
 import { assign } from "../draft/assign";
 import type { Draft } from "../draft/draft";
 import { envFilesOf } from "../draft/env-files";
 import { groupByNameAndValue, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { namesOf, type Suggestion } from "../draft/suggestion";
-import { PLACEHOLDER, SAMPLE_SECRET, SIGNING_KEY } from "../guesses";
-import { samplesIn, textOf } from "../local-files";
+import { textOf } from "../local-files";
 
 export const randomSecret = (bytes = 32): string => randomBytes(bytes).toString("hex");
 
@@ -21,17 +26,10 @@ export const randomSecret = (bytes = 32): string => randomBytes(bytes).toString(
 export const randomKeyFor = (name: string, old = ""): string =>
   randomSecret(name === "APP_KEY" || old.length === 32 ? 16 : 32);
 
-/** A random key may contain a short word by chance. */
-const GENERATED = /^(?!.*insecure)(?=(.*\d[a-z]){3}).{20}|^[\da-f]{32,}$/i;
 const MIN_LENGTH = 12;
-/** Matches switches, paths and references, which variables with a secret's name may also have. */
-export const NO_SECRET = /^(null|true|false|yes|no|\d?|\/.*|\$\{.*)$/i;
-
-const saysSample = (value: string): boolean =>
-  !GENERATED.test(value) && (SAMPLE_SECRET.test(value) || PLACEHOLDER.test(value));
 
 export const isShortOrPlaceholder = (value: string): boolean =>
-  !NO_SECRET.test(value) && (value.length < MIN_LENGTH || saysSample(value));
+  !NO_SECRET.test(value) && (value.length < MIN_LENGTH || isKnownToOthers(value));
 
 function sampleFilesOf(draft: Draft): string[] {
   const folders = new Set([draft.folder, ...envFilesOf(draft).map(file => path.dirname(file))]);
@@ -51,9 +49,7 @@ export function weakSecretPredicate(draft: Draft): (value: string) => boolean {
   const text = files.map(textOf).join("\n");
   const typed = [...draft.variables.values()].map(({ value }) => value);
 
-  return value =>
-    !typed.includes(value) &&
-    (isShortOrPlaceholder(value) || (!NO_SECRET.test(value) && text.includes(value)));
+  return value => !typed.includes(value) && (isShortOrPlaceholder(value) || isKnownToOthers(value, text));
 }
 
 /**
@@ -73,7 +69,7 @@ export function isReplaceableKey(
 export function* signingKeys(draft: Draft): Generator<Suggestion> {
   const samples = sampleFilesOf(draft).flatMap(file => [...lenientEntries(textOf(file)).values()]);
   const isSample = (value: string) =>
-    !NO_SECRET.test(value) && (saysSample(value) || samples.includes(value));
+    isKnownToOthers(value) || (!NO_SECRET.test(value) && samples.includes(value));
   const settings = settingsOf(draft);
 
   for (const group of groupByNameAndValue(settings)) {

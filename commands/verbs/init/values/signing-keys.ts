@@ -1,17 +1,18 @@
 /** Offers production a new signing key in place of the key of the developer's machine. */
 import * as path from "node:path";
 
+import { NO_SECRET, SIGNING_KEY } from "../../../../components/stack/compose/weak-secrets";
 import { assign } from "../draft/assign";
 import type { Draft } from "../draft/draft";
 import { envFilesOf } from "../draft/env-files";
 import { groupByNameAndValue, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { namesOf } from "../draft/suggestion";
 import { tryToApply } from "../draft/verify";
-import { PRODUCTION, SIGNING_KEY } from "../guesses";
+import { PRODUCTION } from "../guesses";
 import { displayPath, readWithoutComments } from "../local-files";
 import { type Questions, say, warn } from "../questions";
 import { printNewChanges } from "../review/review";
-import { isReplaceableKey, NO_SECRET, randomKeyFor, weakSecretPredicate } from "../review/secrets";
+import { isReplaceableKey, randomKeyFor, weakSecretPredicate } from "../review/secrets";
 
 /** Offers a new value for each signing key that production would share with a file for development. */
 export async function promptForSigningKeys(questions: Questions, start: Draft): Promise<Draft> {

@@ -1,12 +1,13 @@
 /** Prompts for the variables that the compose files need, and that have no value. */
 import { quoted } from "../../../../components/stack/compose/load/env-lines";
 import { isOptional } from "../../../../components/stack/compose/load/variables";
+import { SIGNING_KEY } from "../../../../components/stack/compose/weak-secrets";
 import { isSecret, mayBePublic } from "../../../values/secrecy";
 import { QUOTE_IN_FILE, storedFilesReadByApp, type Value } from "../draft/assign";
 import type { Draft } from "../draft/draft";
 import { allSettingsOf, servicesOf } from "../draft/settings";
 import { type Change, namesOf } from "../draft/suggestion";
-import { INTERNAL_SECRET, SIGNING_KEY } from "../guesses";
+import { INTERNAL_SECRET } from "../guesses";
 import { type Questions, refuse, say } from "../questions";
 import { randomKeyFor } from "../review/secrets";
 import { isDataStore } from "../site/fronts";

@@ -1,0 +1,29 @@
+/** Recognizes secrets that others know. `init` offers to replace them, and a deployment refuses such a signing key. */
+import { readdirSync } from "node:fs";
+import * as path from "node:path";
+
+import { SAMPLE_NAME } from "./load/env-file";
+import { unlessUnreadable } from "./translate/folders";
+
+/** A key that only the application itself checks, so that any random value works. */
+export const SIGNING_KEY =
+  /^((DJANGO|FLASK|APP|JWT|JWT_ACCESS|SESSION|COOKIE|AUTH|NEXTAUTH|BETTER|REFRESH|FORGOT|CONFIRM_EMAIL)_)*SECRET(_KEY(_BASE)?)?$/;
+export const PLACEHOLDER = /change|example|sample|replace|your|dummy|xxx|^<.*>$/i;
+const SAMPLE_SECRET = /password|insecure|secret|laptop|12345|(\b|_)(dev|local|test)/i;
+/** A random key may contain a short word by chance. */
+const GENERATED = /^(?!.*insecure)(?=(.*\d[a-z]){3}).{20}|^[\da-f]{32,}$/i;
+/** Matches switches, paths and references, which variables with a secret's name may also have. */
+export const NO_SECRET = /^(null|true|false|yes|no|\d?|\/.*|\$\{.*)$/i;
+
+const saysSample = (value: string): boolean =>
+  !GENERATED.test(value) && (SAMPLE_SECRET.test(value) || PLACEHOLDER.test(value));
+
+/** Returns whether a value looks like a placeholder, or occurs in `publicText`, which others can read. */
+export const isKnownToOthers = (value: string, publicText = ""): boolean =>
+  !NO_SECRET.test(value) && (saysSample(value) || publicText.includes(value));
+
+/** Returns a folder's sample env files, such as `.env.example`. */
+export const samplesIn = (folder: string): string[] =>
+  (unlessUnreadable(() => readdirSync(folder)) ?? [])
+    .filter(name => /\benv(\b|_)/.test(name) && SAMPLE_NAME.test(name))
+    .map(name => path.join(folder, name));
