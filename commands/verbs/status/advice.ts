@@ -19,6 +19,16 @@ const RECONCILE = "Set `swarm.reconcile` to another value and deploy";
 export const QUORUM_PROCEDURE = '"The quorum is lost" in docs/recovery.md';
 export const STATUS_AGAIN = "run `digitalocean-swarm status` again";
 export const WAIT = `Wait a minute, and ${STATUS_AGAIN}`;
+/**
+ * The managers need time for two steps after their network has returned:
+ * 1. The leader's connection resumes only at TCP's next retransmission, which Linux delays by up to two minutes. Docker
+ *    sets no timeout that would replace the connection: see `dial` in
+ *    https://github.com/moby/swarmkit/blob/5418507a43a2/manager/state/raft/transport/transport.go.
+ * 2. The manager that was cut off has raised its term, so it then deposes the leader, and disturbs the election. Docker does
+ *    not enable Raft's `PreVote`: see `DefaultNodeConfig` in
+ *    https://github.com/moby/swarmkit/blob/5418507a43a2/manager/state/raft/raft.go.
+ */
+export const WAIT_FOR_MANAGERS = `After a failure of the network, the managers may need three minutes to reconnect and to elect a leader. Wait that long, and ${STATUS_AGAIN}`;
 export const UNLOCK = "`digitalocean-swarm unlock`";
 /** systemd refuses to start a unit that has failed too often. */
 export const START_DOCKER = "systemctl reset-failed; systemctl restart docker";

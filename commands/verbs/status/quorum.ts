@@ -1,7 +1,15 @@
 /** Explains a swarm that no manager can report on, and keeps any advice from costing the quorum. */
 import { REVERT_FIRST } from "../../../components/common/rollback";
 import { hasLeader, isStarting, runsAsManager } from "../../inspect/membership";
-import { type Finding, fixFirst, QUORUM_PROCEDURE, STATUS_AGAIN, UNLOCK, WAIT } from "./advice";
+import {
+  type Finding,
+  fixFirst,
+  QUORUM_PROCEDURE,
+  STATUS_AGAIN,
+  UNLOCK,
+  WAIT,
+  WAIT_FOR_MANAGERS,
+} from "./advice";
 import { damageOf } from "./engine-errors";
 import type { Evidence } from "./evidence";
 
@@ -65,7 +73,7 @@ function adviceWithoutLeader(evidence: Evidence, running: number): string {
   if (isMajority(mayReturn.length) && mayReturn.some(name => isStarting(evidence.host(name))))
     return `A manager has just started. ${WAIT}`;
   if (isMajority(running))
-    return `The managers must reach each other to elect a leader. Fix any problem that is reported for them, and ${STATUS_AGAIN}. If the swarm still has no leader, follow ${QUORUM_PROCEDURE}`;
+    return `The managers must reach each other to elect a leader. Fix any problem that is reported for them. ${WAIT_FOR_MANAGERS}. If the swarm still has no leader, follow ${QUORUM_PROCEDURE}`;
 
   return isMajority(mayReturn.length)
     ? `${FIX_MANAGERS}, and ${STATUS_AGAIN}. ${recoveryAdvice(evidence, "If too few managers can return")}`

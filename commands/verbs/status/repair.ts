@@ -16,6 +16,7 @@ import {
   STATUS_AGAIN,
   UNLOCK,
   WAIT,
+  WAIT_FOR_MANAGERS,
 } from "./advice";
 import { clockProblems } from "./clocks";
 import { damageOf } from "./engine-errors";
@@ -93,16 +94,16 @@ export function adviceForFault(evidence: Evidence, node: NodeOutput, fault: Faul
   if (fault === "wrongRole") return reconcile("which gives the node its role again");
 
   const listed = listingOf(node, swarm);
-  if (listed?.works && fault === "noLeader")
-    return {
-      todo: `The managers list that node as working. ${WAIT}. If the problem remains, ${onNode(node.name, "journalctl -u docker -n 50")} shows why`,
-    };
   // The repair leaves a manager alone while the swarm counts on that manager.
-  if (listed?.works && listed.role === "manager" && (fault === "slow" || fault === "hanging"))
-    return {
-      todo: `The managers list that node as working. ${WAIT}. If the problem remains, restart Docker, which also restarts that node's containers: ${onNode(node.name, START_DOCKER)}`,
-      restarts: node.name,
-    };
+  if (
+    listed?.works &&
+    listed.role === "manager" &&
+    (fault === "noLeader" || fault === "slow" || fault === "hanging")
+  )
+    return restartDocker(
+      node.name,
+      `The managers list that node as working. ${fault === "hanging" ? WAIT : WAIT_FOR_MANAGERS}`,
+    );
   if (
     !listed &&
     runsAsManager(evidence.host(node.name)) &&
@@ -111,7 +112,13 @@ export function adviceForFault(evidence: Evidence, node: NodeOutput, fault: Faul
     return {
       todo: `The managers that do not know that node are a minority, so their state may be older. To keep their swarm, run ${onNode(node.name, LEAVE)}, which keeps the volumes. Otherwise run \`${LEAVE}\` on those managers. Then ${STATUS_AGAIN}`,
     };
-  if (listed && !listed.isSpare) return adviceWithoutRepair(evidence, node, fault);
+  // A new leader lists a node as working only after it has heard from that node.
+  const mayEndWithElection =
+    AFTER_ELECTION.includes(fault) && managers.some(({ name }) => evidence.fault(name) === "noLeader");
+  if (listed && !listed.isSpare)
+    return mayEndWithElection
+      ? restartDocker(node.name, WAIT_FOR_MANAGERS)
+      : adviceWithoutRepair(evidence, node, fault);
 
   // The repair compares the node's clock with a manager's clock.
   const wrongClocks = clockProblems(evidence).filter(({ about }) =>
@@ -126,13 +133,8 @@ export function adviceForFault(evidence: Evidence, node: NodeOutput, fault: Faul
   if (fault === "crashed") return reconcile(`${REPAIRS}. ${LAST_RESORT}`);
 
   const advice = reconcile(REPAIRS);
-  if (fault !== "noLeader") return advice;
-  // After a failure of the network, gRPC may pause for up to two minutes before the leader connects again:
-  // https://github.com/grpc/grpc/blob/master/doc/connection-backoff.md
-  return {
-    ...advice,
-    todo: `That manager may still reconnect, so wait two minutes, and ${STATUS_AGAIN}. If the problem remains: ${advice.todo}`,
-  };
+  if (!mayEndWithElection) return advice;
+  return { ...advice, todo: `${WAIT_FOR_MANAGERS}. If the problem remains: ${advice.todo}` };
 }
 
 /** Returns the advice for a member whose engine runs with a damaged database. */

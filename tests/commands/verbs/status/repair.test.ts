@@ -190,7 +190,36 @@ describe("the network", () => {
 
   test("a manager whose network has just returned gets time to find its leader before the repair", () => {
     const view = withProbe(withLeader(["manager-2"], { "manager-2": LEADERLESS }), "manager-2", []);
-    expect(said(view)).toEqual(one(new RegExp(`${AGAIN}\\. If the problem remains: ${REPAIR}`)));
+    expect(said(view)).toEqual(
+      one(new RegExp(`three minutes.*${AGAIN}\\. If the problem remains: ${REPAIR}`)),
+    );
+  });
+
+  test("the election that such a manager forces gets the same time, and no restart", () => {
+    // The hosts may be inspected during the election, and the swarm before or after it.
+    const electing = withLeader([], { "manager-0": LEADERLESS, "manager-2": LEADERLESS });
+    const leaderless = Object.fromEntries(MANAGERS.map(name => [name, LEADERLESS]));
+    const justElected = withLeader([], leaderless, {
+      nodes: NAMES.map(name =>
+        engineNode(name, /manager-[01]/.test(name) ? { Status: { State: "unknown" } } : {}),
+      ),
+    });
+    for (const view of [electing, justElected, withoutLeader({})]) {
+      expect(new Set(said(view).map(text => text.includes("three minutes")))).toEqual(new Set([true]));
+      expect(said(view).join()).not.toMatch(/restart docker|swarm\.reconcile|generation/i);
+    }
+  });
+
+  test("a node that the new leader has not heard from yet gets that time before its repair", () => {
+    expect(said(withLeader(["web-0"], { "manager-2": LEADERLESS })).at(-1)).toMatch(
+      /^web-0 is down.*three minutes.*If the problem remains: Set `swarm\.reconcile`/,
+    );
+  });
+
+  test("a manager that is listed as working, but still finds no leader after that time, is restarted", () => {
+    expect(said(withLeader([], { "manager-2": LEADERLESS }))).toEqual(
+      one(/three minutes.*If the problem remains, restart Docker.*ssh manager-2 /),
+    );
   });
 
   test("a leader that loses packets is named, instead of a healthy manager's load or MTU", () => {

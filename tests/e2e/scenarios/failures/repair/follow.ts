@@ -7,8 +7,8 @@ import { problemsText, type Step, stepsOf } from "./advice";
 import { deploy, raise, type Ran, type Report, run, setReconcile, show, status } from "./user";
 
 const MAX_ROUNDS = 2;
-/** How long a user waits while the advice asks for no step, or only for another `status`. */
-const PATIENCE_SECONDS = 120;
+/** How long a user waits while the advice asks for no step, or only for another `status`: the longest advised wait. */
+const PATIENCE_SECONDS = 180;
 /** How long the swarm gets to start its tasks after a round. */
 const SETTLING_SECONDS = 45;
 const PAUSE_MS = 5000;
@@ -47,12 +47,16 @@ export async function followStatus(
   }
 }
 
-/** Repeats `status` until a report passes a test or the time is over, and returns the last report. */
+/**
+ * Repeats `status` until a report passes a test or the time is over, and returns the last report. The last `status` starts
+ * after that time, because a run that waits for an election reports what the hosts said during that election.
+ */
 async function watch(cluster: Cluster, seconds: number, test: (report: Report) => boolean): Promise<Report> {
   const deadline = Date.now() + seconds * 1000 * cluster.world.labs;
   for (;;) {
+    const isLast = Date.now() > deadline;
     const report = await status(cluster);
-    if (test(report) || Date.now() > deadline) return report;
+    if (test(report) || isLast) return report;
     await sleep(PAUSE_MS);
   }
 }
