@@ -50,7 +50,10 @@ const HARMLESS: Readonly<Record<string, readonly string[]>> = {
     "mv ${folder} ${folder}.damaged",
     "has its port open, but does not respond",
     "needs 64 MB for the swarm's log",
+    "If the error is about `daemon.json`, correct that file",
+    "mv tasks.db tasks.db.damaged",
   ],
+  "the host has not joined yet, or has left": ["The preparation resumes at the failed step", "to become off"],
   "the host has left the swarm": ["The host serves the Docker API on port"],
   "only workers have block volumes": ["Attach the volume again, and reboot the droplet"],
 };
@@ -121,7 +124,7 @@ const FOUND = [
     file,
     texts: textsOfScript(file),
   })),
-  ...filesLike("README.md", "docs/*.md", ":!docs/recovery.md", ":!docs/troubleshooting.md").map(file => ({
+  ...filesLike("README.md", "docs/*.md").map(file => ({
     file,
     texts: textsOfPage(file),
   })),
