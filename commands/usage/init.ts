@@ -24,7 +24,7 @@ export function addInit(program: Command): void {
       "a file with the values of ${NAME}, instead of .env; can be repeated",
       collect,
     )
-    .option("--apply-changes", "apply all proposed changes to development settings")
+    .option("--apply-changes", "apply the proposed changes to development settings without asking")
     .option("--no-apply-changes", "apply none of the proposed changes")
     .option("--volumes <paths>", "the folders of a removed source mount that need a volume, or `none`")
     .optionsGroup("The droplet:")
@@ -45,7 +45,7 @@ export function addInit(program: Command): void {
     .option("--backup-endpoint <url>", "the URL of the storage service that hosts the bucket")
     .option("--backup-region <name>", "the bucket's region, if the endpoint does not imply a region")
     .option("--backup-access-key <id>", "the ID of the bucket's access key")
-    .option("--deletion-protection", "make `pulumi destroy` fail")
+    .option("--deletion-protection", "make `pulumi destroy` fail (default, if a service has a volume)")
     .option("--no-deletion-protection", "let `pulumi destroy` delete the cluster and its data")
     .optionsGroup("The Pulumi project:")
     .option("--dir <folder>", "the new folder for the project", "deploy")
@@ -56,7 +56,7 @@ export function addInit(program: Command): void {
     .option("--stack <pulumi-stack>", 'the Pulumi stack to create (default: "prod")')
     .option("--state <url>", "where Pulumi stores its state; by default the backend of `pulumi login`")
     .optionsGroup("Options:")
-    .option("--yes", "ask nothing: use the flags, the environment and the defaults")
+    .option("--yes", "ask nothing: use the flags, the environment, and the answers that Enter gives")
     .addHelpText("after", SECRETS)
     .action(verb("init/init", "main", { entersProject: false }));
 }

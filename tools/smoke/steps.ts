@@ -71,7 +71,7 @@ class User {
     const site = host ? [`--domain=${host}`, "--service=web:80"] : [`--port=${PORT}`];
     await project.init(
       [
-        ...["--yes", "--apply-changes", `--name=${APPLICATION}`, `--stack=${project.run.name}`],
+        ...["--yes", "--no-deletion-protection", `--name=${APPLICATION}`, `--stack=${project.run.name}`],
         ...[`--region=${region}`, `--size=${size}`, `--address=${address}`],
         ...site,
         ...(loadBalancer ? ["--load-balancer"] : []),

@@ -14,7 +14,7 @@ import { envFilesOf } from "./draft/env-files";
 import { namesOf } from "./draft/suggestion";
 import { COMPOSE_FOLDER, LOADED_FILES, PRODUCTION } from "./guesses";
 import { displayPath, pathsIn, textOf } from "./local-files";
-import { type Questions, refuse, say, warn } from "./questions";
+import { type Questions, refuse, say } from "./questions";
 import { promptForStages } from "./review/builds";
 import { dataLossWarnings } from "./review/data";
 import { printWarnings, promptForChanges, type Review } from "./review/review";
@@ -28,7 +28,7 @@ import { promptForVolumes } from "./volumes";
  * the remaining warnings.
  */
 export async function promptForApplication(questions: Questions): Promise<Review> {
-  const { flags, isInteractive } = questions;
+  const { flags } = questions;
   if (
     flags.name !== undefined &&
     (!/^[a-z\d][\w-]{0,39}$/i.test(flags.name) || RESERVED.includes(flags.name))
@@ -46,7 +46,7 @@ export async function promptForApplication(questions: Questions): Promise<Review
   if (hasBuilds(start)) await checkDocker(questions);
 
   const withStages = await promptForStages(questions, start);
-  const review = await promptForChanges(questions, withStages, draft => requireValid(draft, isInteractive));
+  const review = await promptForChanges(questions, withStages, draft => requireValid(draft, true));
   // A change of profiles can add the first build.
   if (!hasBuilds(start) && hasBuilds(review.draft)) await checkDocker(questions);
 
@@ -59,7 +59,11 @@ export async function promptForApplication(questions: Questions): Promise<Review
   const dataWarnings = [...dataLossWarnings(complete)];
   printWarnings(dataWarnings);
 
-  const draft = await promptForSigningKeys(questions, await promptForPasswords(questions, complete));
+  const draft = await promptForSigningKeys(
+    questions,
+    await promptForPasswords(questions, complete),
+    review.open,
+  );
   printSelection(draft);
   return { draft, open: [...review.open, ...dataWarnings, ...emptyPasswordWarnings(draft)] };
 }
@@ -93,13 +97,11 @@ async function checkDocker(questions: Questions): Promise<void> {
   const missing = await whyNoBuildx();
   if (missing) refuse(`the compose file builds images, but ${missing}`);
 
-  const report = questions.isInteractive ? refuse : warn;
-  await questions.check(async () => {
-    if ((await run("docker", ["version"])).code !== 0)
-      report(
-        "this machine's Docker engine, which builds your images, does not respond. Start it, and check `docker version`",
-      );
-  });
+  await questions.checkEarly(async () =>
+    (await run("docker", ["version"])).code === 0
+      ? undefined
+      : "this machine's Docker engine, which builds your images, does not respond. Start it, and check `docker version`",
+  );
 }
 
 /** Prints the files and services that will be deployed, and the services and env files that are left out. */

@@ -3,7 +3,7 @@ import { bucketIn, DEFAULT_REGION, readEndpoint } from "../../../components/swar
 import { run, runInTerminal } from "../../common/process";
 import { pulumi } from "../../pulumi/cli";
 import { BEFORE_LOGIN } from "../../pulumi/login";
-import { type Flags, type Questions, refuse, say, warn } from "./questions";
+import { type Flags, type Questions, refuse, warn } from "./questions";
 import { savedLogin } from "./saved-login";
 
 const HOME = "file://~";
@@ -58,10 +58,13 @@ export async function promptForBackend(
   let { stack = "prod" } = questions.flags;
 
   while (takenNames.includes(stack)) {
-    (questions.isInteractive ? say : refuse)(
-      `${withoutPassword(url)} already has the Pulumi stack ${project}/${stack}. Use that stack's project folder, or choose another --name or --stack`,
-    );
-    stack = await questions.prompt({ text: "Name of the new Pulumi stack", parse: parseStackName });
+    const conflict = `${withoutPassword(url)} already has the Pulumi stack ${project}/${stack}. Use that stack's project folder, or choose another --name or --stack`;
+    questions.explain(conflict);
+    stack = await questions.prompt({
+      text: "Name of the new Pulumi stack",
+      unanswered: conflict,
+      parse: parseStackName,
+    });
   }
 
   const hasPassphrase = !url.startsWith("http");
@@ -128,8 +131,8 @@ function loginAdvice(url: string): string {
 
 /** Prompts for a backend, runs `pulumi login`, and returns the backend's URL. */
 function logIn(questions: Questions): Promise<string> {
-  if (questions.isInteractive && questions.flags.state === undefined)
-    say(
+  if (questions.flags.state === undefined)
+    questions.explain(
       "Recommended for Pulumi's state: cloud, or a bucket that the backups' key cannot write to. A local state is lost with this machine, and CI cannot read it.",
     );
   return questions.prompt({
@@ -142,7 +145,7 @@ function logIn(questions: Questions): Promise<string> {
       if ((process.env.PULUMI_BACKEND_URL ?? url) !== url)
         refuse("PULUMI_BACKEND_URL names another state: unset that variable");
 
-      const flags = questions.isInteractive && url.startsWith("http") ? [] : ["--non-interactive"];
+      const flags = url.startsWith("http") ? questions.pulumiFlags : ["--non-interactive"];
       return (await runInTerminal("pulumi", ["login", url, ...flags])) === 0
         ? url
         : refuse(`\`pulumi login\` has failed${loginAdvice(url)}`);

@@ -1,13 +1,26 @@
-/** Keeps the new project's folder, the compose files, and local files that production must not get, out of the application's images. */
+/** Keeps the new project's folder, `.git`, the compose files, and local files that production must not get, out of the application's images. */
 import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 
-import { ignoreFileOf } from "../../../components/stack/build/context";
-import { isNamedInDockerfile, type Stage } from "../../../components/stack/build/dockerfile";
+import { ignoreFileOf, isIgnored } from "../../../components/stack/build/context";
+import { destinationsOf, isNamedInDockerfile, type Stage } from "../../../components/stack/build/dockerfile";
 import { lineFor } from "../../../components/stack/build/dockerignore";
 import { isInside } from "../../../components/stack/compose/translate/folders";
 import type { Draft } from "./draft/draft";
-import { say } from "./questions";
+import { namesOf } from "./draft/suggestion";
+import { textOf } from "./local-files";
+import { say, warn } from "./questions";
+import { isPublished } from "./site/web-roots";
+
+/** Matches the commands and the Python plug-ins that read a repository's history, as `git describe` does. */
+const READS_HISTORY =
+  /\bgit (-\S+ (\S+ )?)*(describe|rev-parse|rev-list|log|show|tag|branch|status|ls-files|submodule|lfs pull|archive)\b|setuptools.scm|hatch-vcs|versioneer|versioningit|dynamic-versioning/;
+/** The files in which a build may run Git, each with the commands that read the file. */
+const BUILD_FILES = Object.entries({
+  Makefile: /\bmake\b/,
+  "pyproject.toml": /\b(pip3?|uv|poetry|hatch)\b/,
+  "setup.py": /\b(pip3?|setup\.py)\b/,
+});
 
 /** A local file or folder that no image should contain. */
 interface Exclusion {
@@ -17,7 +30,7 @@ interface Exclusion {
 }
 
 /**
- * Adds the project's folder, the compose files and the draft's excluded files to each build's
+ * Adds the project's folder, `.git`, the compose files and the draft's excluded files to each build's
  * `.dockerignore`.
  */
 export function excludeFromBuilds(projectDir: string, draft: Draft): void {
@@ -28,8 +41,54 @@ export function excludeFromBuilds(projectDir: string, draft: Draft): void {
   ];
 
   for (const [ignoreFile, context] of contextsByIgnoreFile(draft))
-    for (const exclusion of exclusions)
+    for (const exclusion of [...gitExclusions(ignoreFile, draft), ...exclusions])
       if (isInside(exclusion.file, context)) appendIgnoreLines(ignoreFile, ignoreLines(exclusion, context));
+}
+
+/**
+ * Returns `.git` for the builds that share a `.dockerignore`, because Git's history has every secret that was ever
+ * committed. A build that runs Git keeps that folder, unless a web server would publish it.
+ */
+function gitExclusions(ignoreFile: string, draft: Draft): Exclusion[] {
+  const builds = draft.view.services.flatMap(service => {
+    const { build, stage } = service;
+    return build && stage && ignoreFileOf(build) === ignoreFile ? { service, build, stage } : [];
+  });
+  const [first] = builds;
+  if (!first) return [];
+
+  // The application's folder may become a repository later.
+  const file = path.join(first.build.context, ".git");
+  const mayExist = existsSync(file) || first.build.context === process.cwd();
+  if (!mayExist || isIgnored(first.build, file)) return [];
+
+  const inImages = builds.flatMap(({ service, build, stage }) =>
+    destinationsOf(file, build, stage.copies).map(target => ({ service, target })),
+  );
+  const isNeeded = builds.some(({ stage }) => readsHistory(file, stage));
+  if (!isNeeded || inImages.some(({ service, target }) => isPublished(target, service, draft)))
+    return [{ file }];
+
+  if (inImages.length > 0)
+    warn(
+      `${namesOf(inImages.map(({ service }) => service))}: the build runs Git, so the image gets .git with all of its history. Pass what the build needs in \`build.args\`, and add .git to ${path.relative(".", ignoreFile)}`,
+    );
+  return [];
+}
+
+/** Returns whether a build names the folder `.git`, or runs a command that reads it. */
+function readsHistory(gitFolder: string, stage: Stage): boolean {
+  const isCopied = [...stage.copies, ...stage.inputs].some(({ from }) => isInside(from, gitFolder));
+  if (isCopied) return true;
+
+  const commands = stage.runs
+    .filter(({ copies }) => copies.some(({ from }) => isInside(gitFolder, from)))
+    .map(({ words }) => words.join(" "))
+    .join("\n");
+  const buildFiles = BUILD_FILES.filter(([, command]) => command.test(commands)).map(([name]) =>
+    textOf(path.join(path.dirname(gitFolder), name)),
+  );
+  return [commands, ...buildFiles].some(text => READS_HISTORY.test(text));
 }
 
 /** Returns the context of each build, by the path of that build's `.dockerignore`. */

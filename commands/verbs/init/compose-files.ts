@@ -49,26 +49,17 @@ async function selectFiles(questions: Questions, repositoryFiles: readonly strin
 
   const onlyFile =
     repositoryFiles.length === 1 ? repositoryFiles.find(file => !DEVELOPMENT.test(file)) : undefined;
-  if (questions.isInteractive && repositoryFiles.some(file => file !== defaultFile))
+  if (repositoryFiles.some(file => file !== defaultFile))
     return { files: await promptFromList(questions, repositoryFiles, main ?? onlyFile) };
 
-  // Without a prompt, only the default file is deployed. Messages suggest the flags for a production file.
-  const flags = production && flagsFor(withBase(production, repositoryFiles));
-  if (!defaultFile) {
-    const alternative = isFile("Dockerfile")
-      ? "Have `init` write one with --apply-changes"
-      : "Run `init` in the folder of your compose file or Dockerfile";
-    const advice =
-      repositoryFiles.length > 0
-        ? `Choose from ${repositoryFiles.join(", ")} with ${flags ?? "--compose"}`
-        : `${alternative}, or name the file with --compose`;
-    refuse(`${process.cwd()} has no compose.yaml or docker-compose.yml. ${advice}`);
-  }
-  if (flags)
-    warn(
-      `${defaultFile} is deployed, but ${production} seems to be for production. To deploy that file, add ${flags}`,
-    );
-  return { files: [defaultFile] };
+  if (defaultFile) return { files: [defaultFile] };
+
+  const advice = isFile("Dockerfile")
+    ? "Let `init` write one"
+    : "Run `init` in the folder of your compose file or Dockerfile";
+  return refuse(
+    `${process.cwd()} has no compose.yaml or docker-compose.yml. ${advice}, or name the file with --compose`,
+  );
 }
 
 const flagsFor = (files: readonly string[]): string => files.map(file => `--compose ${file}`).join(" ");
@@ -207,6 +198,7 @@ function promptFromList(
 
   return questions.prompt({
     text: "Files to deploy, by name or number",
+    unanswered: `\`init\` cannot tell which compose files are for production. Choose from ${repositoryFiles.join(", ")}, with --compose for each file`,
     byDefault: proposed && defaultFiles(proposed, repositoryFiles),
     parse(typed) {
       const names = typed.split(/\s*,\s*/).flatMap(part => (isFile(part) ? part : itemsOf(part)));

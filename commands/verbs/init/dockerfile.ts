@@ -11,7 +11,7 @@ import { literal } from "./draft/override";
 import { readView, type ServiceView } from "./draft/view";
 import { volumeKeys } from "./draft/volume-keys";
 import { pathsIn } from "./local-files";
-import { type Questions, refuse, say, warn } from "./questions";
+import { type Questions, refuse, say } from "./questions";
 import { imagePorts, isDataStore, isTool } from "./site/fronts";
 
 const viewOf = (files: readonly string[]) =>
@@ -75,16 +75,9 @@ export async function offerComposeFile(
   const hasAlternative =
     hasApplication ||
     (mainFiles.length === 0 && repositoryFiles.some(file => isWholeStack(servicesIn([file]))));
-  const { isInteractive, flags } = questions;
-  if (!isInteractive && (repositoryFiles.length > 0 || !flags.applyChanges)) {
-    warn(
-      "no compose file builds this folder's Dockerfile. In a terminal, `init` offers to write a compose file",
-    );
-    return undefined;
-  }
 
   const text = "No compose file builds this folder's Dockerfile. Write one";
-  if (!(await questions.confirm(text, !hasAlternative))) return undefined;
+  if (!(await questions.confirm(text, questions.mayChange && !hasAlternative))) return undefined;
 
   // A file with only databases is what the application runs beside.
   const extendsMainFiles = !hasApplication && mainFiles.every(file => path.dirname(file) === ".");
@@ -116,6 +109,8 @@ async function promptForComposeText(
     byDefault:
       questions.flags.service?.split(":")[1] ??
       (secondExposed ? undefined : (exposed?.toString() ?? service?.stage?.environment.PORT)),
+    unanswered:
+      "the Dockerfile does not say on which port the application listens. Add EXPOSE, or use --domain with --service web:PORT",
     parse: typed =>
       /^[1-9]\d*$/.test(typed) && Number(typed) <= 65_535 ? typed : refuse("write a port such as 8000"),
   });

@@ -32,6 +32,11 @@ export const DATA_STORE = word(
   "postgres(ql)?|postgis|pgvector|timescaledb|mysql|mariadb|mssql|mongo(db)?|redis\\w*|valkey|memcached|rabbitmq|nats|kafka|zookeeper|(elastic|open|meili)search",
 );
 export const DATABASE = /^(postgres|postgis|pgvector|mysql|mariadb|mongo)$/;
+export const CACHE = /cache/i;
+export const NOT_ONLY_CACHE = /queue|broker|session|celery|sidekiq|bull|job|result/i;
+export const QUEUE_WORKER = word(
+  "workers?|queue|jobs|celery\\w*|sidekiq|resque|rq\\w*|huey|dramatiq|bull\\w*|horizon",
+);
 export const PROXY = word("nginx|caddy|traefik|haproxy|httpd|envoy|proxy|gateway");
 export const FRONT = word("front|frontend|client|ui|web|www|site");
 /** Debuggers and live reloading. */

@@ -10,7 +10,7 @@ import {
   readEndpoint,
 } from "../../../components/swarm/backup/endpoint";
 import { resolveVolumeBackups } from "../../../components/swarm/backup/volumes";
-import { isNone, type Question, type Questions, refuse, say, warn } from "./questions";
+import { isNone, type Question, type Questions, refuse } from "./questions";
 
 const SYSTEM_PATH = /^\/(dev|proc|sys|run|tmp|var\/(run|log))(\/|$)/;
 
@@ -57,7 +57,7 @@ export async function promptForBackups(questions: Questions, state: string): Pro
 
       // Compare with the bucket name in the state's URL.
       if (/^\w+:\/\/([^/?]+)/.exec(state)?.[1] === name)
-        (questions.isInteractive ? refuse : warn)(
+        refuse(
           `${name} has Pulumi's state, and the backups' key would let the droplet overwrite that state. Use another bucket for backups, with its own key`,
         );
       return name;
@@ -127,9 +127,9 @@ function likelyRegion(endpoint: string): string | undefined {
   return /\/\/s3\.([a-z]{2}-[\w-]+)\./.exec(endpoint)?.[1] ?? DEFAULT_REGION;
 }
 
-/** Proposes `deletionProtection` for an application with data. Without a terminal, only the flag turns it on. */
+/** Proposes `deletionProtection` for an application with data. */
 export async function promptForDeletionProtection(questions: Questions, compose: Compose): Promise<boolean> {
-  if (!questions.isInteractive || !hasData(compose)) return questions.flags.deletionProtection ?? false;
+  if (!hasData(compose)) return questions.flags.deletionProtection ?? false;
   return questions.confirm(
     "Protect the cluster and its data from `pulumi destroy`",
     true,
@@ -146,8 +146,9 @@ function hasData({ file }: Compose): boolean {
 
 /** Returns the ping URL, or an empty string. */
 export function promptForAlerts(questions: Questions): Promise<string> {
-  if (questions.isInteractive)
-    say("For alerts, create a check at https://healthchecks.io: period 1 minute, grace time 3 minutes.");
+  questions.explain(
+    "For alerts, create a check at https://healthchecks.io: period 1 minute, grace time 3 minutes.",
+  );
   return questions.prompt({
     text: "Its ping URL (Enter for none)",
     variable: "ALERTS_URL",

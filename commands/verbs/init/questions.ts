@@ -1,4 +1,7 @@
-/** Gets each answer from its flag or environment variable, from the terminal, or from its default. */
+/**
+ * Gets each answer from its flag or environment variable, from the terminal, or from its default. No other file
+ * knows whether the user can be prompted, so `--yes` gives the same answers as Enter.
+ */
 import type { Check } from "../../../components/account/checks";
 import { CommandFailed, Interrupted } from "../../common/process";
 import { prompt } from "../../common/prompt";
@@ -42,6 +45,8 @@ export interface Question<T> {
   readonly isNew?: boolean;
   /** The answer to an empty line. Without one, the question must be answered. */
   readonly byDefault?: string;
+  /** The error if the question must be answered, and the user cannot be prompted. By default it names the flag. */
+  readonly unanswered?: string;
   /** Checks an answer, and returns what it means. @throws CommandFailed */
   readonly parse: (answer: string) => T | Promise<T>;
 }
@@ -89,16 +94,23 @@ export function requirePassed(checks: readonly Check[]): void {
 export class Questions {
   public constructor(public readonly flags: Flags) {}
 
-  public get isInteractive(): boolean {
+  private get isInteractive(): boolean {
     return process.stdin.isTTY && !this.flags.yes;
   }
 
-  /**
-   * Whether `init` may prompt for optional changes. With `--yes` or `--[no-]apply-changes`, such changes are
-   * not made.
-   */
+  /** The flags that keep Pulumi from prompting if `init` does not prompt. */
+  public get pulumiFlags(): string[] {
+    return this.isInteractive ? [] : ["--non-interactive"];
+  }
+
+  /** Whether `init` proposes optional changes, which `--no-apply-changes` declines. */
   public get mayChange(): boolean {
-    return this.isInteractive && this.flags.applyChanges === undefined;
+    return this.flags.applyChanges !== false;
+  }
+
+  /** Prints a text that only helps the user to answer the next prompt. */
+  public explain(text: string): void {
+    if (this.isInteractive) say(text);
   }
 
   /**
@@ -114,14 +126,21 @@ export class Questions {
     const source = flag ? `--${flag.replaceAll(/[A-Z]/g, "-$&").toLowerCase()}` : variable;
     if (!preset && byDefault === undefined)
       refuse(
-        `"${text}" needs an answer: ${source ? `set ${source}, or ` : ""}run \`init\` in a terminal without --yes`,
+        question.unanswered ??
+          `"${text}" needs an answer: ${source ? `set ${source}, or ` : ""}run \`init\` in a terminal without --yes`,
       );
+    if (!preset && byDefault) say(`${text}: ${byDefault}`);
 
     const answer = await parseAnswer(question, preset ?? "");
     if (!(answer instanceof CommandFailed)) return answer;
-    if (!this.isInteractive) refuse(`${source}: ${answer.message}`);
+    if (!this.isInteractive) refuse(`${source || `"${text}"`}: ${answer.message}`);
     say(`${source}: ${answer.message}`);
     return promptUser(question);
+  }
+
+  /** Like `prompt`, but returns `undefined` if the question has no default, and the user cannot be prompted. */
+  public async promptIfPossible<T>(question: Omit<Question<T>, "flag" | "variable">): Promise<T | undefined> {
+    return this.isInteractive || question.byDefault !== undefined ? this.prompt(question) : undefined;
   }
 
   public confirm(text: string, byDefault: boolean, flag?: keyof Flags): Promise<boolean> {
@@ -168,6 +187,17 @@ export class Questions {
   /** Runs a check that may be mistaken. In a terminal, the user can repeat or skip it. */
   public async check(runCheck: (isRepeated: boolean) => unknown): Promise<void> {
     await this.retry(runCheck, () => undefined);
+  }
+
+  /**
+   * Checks for something that only the first deployment needs. In a terminal, the user can repeat or skip the
+   * check. Otherwise the problem is a warning.
+   */
+  public async checkEarly(findProblem: () => Promise<string | undefined>): Promise<void> {
+    await this.check(async () => {
+      const problem = await findProblem();
+      if (problem) (this.isInteractive ? refuse : warn)(problem);
+    });
   }
 }
 

@@ -72,7 +72,7 @@ function* reminders(answers: Answers): Generator<string> {
     yield `${target} is read-only, so an installer cannot save settings in it. Change those settings with \`env\`.`;
   yield `\`digitalocean-swarm env\` shows and changes production's values${draft.storedFiles.size > 0 ? "; edits to your local env files do not reach the stored copies" : ""}.`;
   if (backend.url.startsWith("file:"))
-    yield "The state is lost with this machine. Move the state to Pulumi Cloud or to a dedicated bucket to keep it safe: see docs/production.md.";
+    yield 'The state is lost with this machine. Move the state to Pulumi Cloud or to a dedicated bucket to keep it safe: see "Move the state off your laptop" in docs/recipes.md.';
   if (backend.hasPassphrase)
     yield "Back up the state and its passphrase: without them you cannot change or remove the cluster.";
   if (backups) yield "Store the backups' password, bucket and prefix elsewhere: a restore needs them.";

@@ -38,8 +38,7 @@ export async function promptForVolumes(questions: Questions, start: Draft): Prom
   const unmountedCode = unmountedFolders(start);
   const lacksVolume = (code: CodeFolder) =>
     foldersWithoutVolume(code.service, start).length > 0 || databaseFolderOf(code, start) !== undefined;
-  const mayAddVolumes =
-    questions.mayChange || Boolean(questions.flags.volumes ?? questions.flags.applyChanges);
+  const mayAddVolumes = questions.mayChange || Boolean(questions.flags.volumes);
   const builtCode = start.view.services
     .filter(service => service.keys[0] !== "jobs" && !unmountedCode.some(code => code.service === service))
     .flatMap(service => codeFolderOf(service) ?? [])
@@ -76,8 +75,8 @@ export async function promptForVolumes(questions: Questions, start: Draft): Prom
   const databases = folders.flatMap(code => databaseFolderOf(code, draft) ?? []);
 
   // Mention any SQLite database without a volume, and then prompt.
-  for (const { service } of questions.isInteractive ? folders : [])
-    for (const suggestion of sqliteLossWarnings(service, draft)) say(`${titleOf(suggestion)}.`);
+  for (const { service } of folders)
+    for (const suggestion of sqliteLossWarnings(service, draft)) questions.explain(`${titleOf(suggestion)}.`);
 
   const changed = await questions.prompt({
     text: `Which folders need a volume, such as ${path.join(first.target, "uploads")}`,

@@ -46,7 +46,9 @@ export function overrideText(suggestions: readonly Suggestion[], folder: string)
   const entries: Entry[] = [];
   const secretForFile = secretNamer(folder);
   for (const suggestion of suggestions)
-    for (const entry of (suggestion.changes ?? []).flatMap(change => yamlEntriesOf(change, secretForFile))) {
+    for (const entry of (suggestion.changes ?? []).flatMap(change =>
+      yamlEntriesOf(change, folder, secretForFile),
+    )) {
       // The removal of a mount or port that an earlier entry has added only deletes that earlier entry.
       const { keys, yaml } = entry.cancels ?? {};
       const cancelledIndex = entries.findIndex(
@@ -79,7 +81,7 @@ function secretNamer(folder: string): SecretOf {
 }
 
 /** Returns the YAML entries that express a change in compose.swarm.yaml. */
-function yamlEntriesOf(change: Change, secretForFile: SecretOf): Entry[] {
+function yamlEntriesOf(change: Change, folder: string, secretForFile: SecretOf): Entry[] {
   switch (change.kind) {
     case "set":
       return [{ keys: change.keys, yaml: inline(change.value) }];
@@ -91,12 +93,14 @@ function yamlEntriesOf(change: Change, secretForFile: SecretOf): Entry[] {
       return [item([...change.keys, "ports"], shortPort(change.port))];
     case "add-route":
       return [item([...change.keys, "x-ports"], `${change.url}:${change.target}/https`)];
+    case "add-env-file":
+      return [item([...change.keys, "env_file"], path.relative(folder, change.file))];
     case "remove-mount": {
-      const [cancels] = yamlEntriesOf({ ...change, kind: "add-mount" }, secretForFile);
+      const [cancels] = yamlEntriesOf({ ...change, kind: "add-mount" }, folder, secretForFile);
       return [{ ...item([...change.keys, "x-remove", "volumes"], mountText(change.mount)), cancels }];
     }
     case "remove-port": {
-      const [cancels] = yamlEntriesOf({ ...change, kind: "add-port" }, secretForFile);
+      const [cancels] = yamlEntriesOf({ ...change, kind: "add-port" }, folder, secretForFile);
       return [{ ...item([...change.keys, "x-remove", "ports"], portText(change.port)), cancels }];
     }
     case "mount-file": {

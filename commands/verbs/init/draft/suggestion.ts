@@ -16,6 +16,9 @@ export type Change =
   | { readonly kind: "add-port" | "remove-port"; readonly keys: Keys; readonly port: Port }
   | { readonly kind: "add-route"; readonly keys: Keys; readonly url: string; readonly target: number }
   | { readonly kind: "mount-file"; readonly keys: Keys; readonly file: string; readonly target: string }
+  | { readonly kind: "add-env-file"; readonly keys: Keys; readonly file: string }
+  // Nowhere: it declares that a container no longer has an env file at `target`.
+  | { readonly kind: "withhold-file"; readonly keys: Keys; readonly file: string; readonly target: string }
   // In the stack's configuration
   | { readonly kind: "profiles"; readonly profiles: readonly string[] }
   | { readonly kind: "variable"; readonly name: string; readonly value: string; readonly isSecret: boolean }
@@ -45,8 +48,6 @@ export interface Suggestion extends Partial<Edit> {
   readonly what: string;
   /** What the changes do, or else what the user should do. */
   readonly fix: string;
-  /** Whether `pulumi up` would refuse the stack without the changes. */
-  readonly isRequired?: boolean;
   /** Whether the changes supply what Docker Compose would need too: a profile, a missing variable or a missing file. */
   readonly isInput?: boolean;
 }

@@ -155,6 +155,7 @@ function predict(change: Change, services: Map<string, Effective>): void {
   if (!service) return;
 
   if (change.kind === "remove" && !key) services.delete(deployedName(name));
+  if (change.kind === "withhold-file") service.files.delete(change.file);
   if (key === "build" && nestedKey !== "args") service.isRebuilt = true;
   predictMountsAndPorts(change, service.items);
 }

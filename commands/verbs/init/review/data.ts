@@ -21,6 +21,7 @@ import { DATA_FOLDER, DATABASE, DEVELOPMENT, PROXY, SETTINGS_FILE } from "../gue
 import { displayPath, pathsIn, readWithoutComments, sourceFilesMatching } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { startScriptOf } from "./commands";
+import { runsServer } from "./data-stores";
 
 const LOADS_SQLITE = "(import|require|adapter|provider|open).{0,40}sqlite|usesqlite";
 
@@ -120,11 +121,7 @@ export function dataFoldersIn(code: CodeFolder, draft: Draft): string[] {
 /** Warns of database servers, SQLite files and data folders that have no volume. */
 export function* dataLossWarnings(draft: Draft): Generator<Suggestion> {
   for (const service of draft.view.services.filter(({ keys }) => keys[0] !== "jobs")) {
-    const { command = [], entrypoint } = service.declared;
-    const isDatabaseServer =
-      DATABASE.test(service.software) &&
-      !entrypoint &&
-      /^(-|postgres|mysqld|mariadbd|mongod\b|$)/.test(String(command));
+    const isDatabaseServer = DATABASE.test(service.software) && runsServer(service);
 
     // A mounted file, such as a dump, becomes a config.
     const mounts = (draft.view.compose.file.services[service.name] as Service | undefined)?.volumes;

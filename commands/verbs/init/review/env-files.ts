@@ -2,7 +2,11 @@
 import * as path from "node:path";
 
 import { isCommitted } from "../../../../components/common/git";
-import { buildMayRead, isNamedInDockerfile } from "../../../../components/stack/build/dockerfile";
+import {
+  buildMayRead,
+  destinationsOf,
+  isNamedInDockerfile,
+} from "../../../../components/stack/build/dockerfile";
 import { within } from "../../../../components/stack/compose/load/disk";
 import { isEnvFile, SAMPLE_NAME } from "../../../../components/stack/compose/load/env-file";
 import { lenientEntries, linesIn } from "../../../../components/stack/compose/load/env-lines";
@@ -10,14 +14,16 @@ import { isFile } from "../../../../components/stack/compose/load/files";
 import { isLocal } from "../../../../components/stack/compose/translate/folder-kinds";
 import { sourceMountsOf } from "../../../../components/stack/compose/translate/source-mounts";
 import { samplesIn } from "../../../../components/stack/compose/weak-secrets";
+import { BUILD_VARIABLE, mayBePublic } from "../../../values/secrecy";
 import type { Draft } from "../draft/draft";
 import { containerEnvFilesOf, declaredEnvFilesOf, envFilesOf } from "../draft/env-files";
 import { isUnset, settingsOf } from "../draft/settings";
-import { type Change, namesOf, type Suggestion } from "../draft/suggestion";
+import { type Change, combine, type Edit, namesOf, type Suggestion } from "../draft/suggestion";
 import type { ServiceView } from "../draft/view";
 import { DEVELOPMENT, PRODUCTION, PROXY } from "../guesses";
 import { displayPath, exactTextOf, textOf } from "../local-files";
 import { isDataStore } from "../site/fronts";
+import { describeWithheldFiles, provideEnvFile } from "./env-mounts";
 
 /** Pulumi passes the whole configuration in one environment variable, which Linux limits to 128 KiB. */
 const MAX_STORED_KIB = 64;
@@ -147,6 +153,7 @@ export function* uncommittedEnvFiles(draft: Draft): Generator<Suggestion> {
         ...title,
         fix: ["Store an encrypted copy for production", mounting.fix].filter(Boolean).join(". "),
         changes: [{ kind: "store-file", file, text }, ...mounting.changes],
+        values: mounting.values,
       };
   }
 }
@@ -156,42 +163,78 @@ export function* uncommittedEnvFiles(draft: Draft): Generator<Suggestion> {
  * local file. Also excludes the file from images that do not need it. `fix` describes the changes to the
  * user.
  */
-function mountStoredFile(file: string, draft: Draft): { fix: string; changes: Change[] } {
+function mountStoredFile(file: string, draft: Draft): Edit & { fix: string } {
   const { services } = draft.view;
   const uses = services
     .flatMap(service => containerEnvFilesOf(service, draft).map(opened => ({ service, ...opened })))
     .filter(use => use.file === file && use.via !== "secret");
-  if (uses.length === 0) return { fix: "", changes: [] };
+  if (uses.length === 0) return { fix: "", changes: [], values: [] };
 
-  const changes = uses.flatMap(({ service: { keys }, mount, target }): Change[] => [
-    ...(mount ? [{ kind: "remove-mount" as const, keys, mount }] : []),
-    { kind: "mount-file", keys, file, target },
-  ]);
-  const targets = [...new Set(uses.map(({ target }) => target))].join(", ");
-  const fix = [
-    `Mount the file read-only at ${targets} in ${namesOf(uses.map(({ service }) => service))}. The application then cannot save settings in that file`,
+  const provided = combine(uses.map(({ service, target }) => provideEnvFile(service, file, target, draft)));
+  const changes = [
+    ...uses.flatMap(({ service: { keys }, mount }): Change[] =>
+      mount ? [{ kind: "remove-mount", keys, mount }] : [],
+    ),
+    ...provided.changes,
   ];
 
-  // Without the file in its image, `docker compose up` must still give the service these values.
-  const original = draft.original();
-  const getsFileOutsideImage = ({ service }: { service: ServiceView }) => {
-    const { declared, build } = original.view.services.find(({ name }) => name === service.name) ?? service;
-    return (
-      declaredEnvFilesOf(service, draft).includes(file) ||
-      sourceMountsOf(declared, build, draft.folder).size > 0
+  const mounts = changes.filter(change => change.kind === "mount-file");
+  const targets = [...new Set(mounts.map(({ target }) => target))].join(", ");
+  const receivers = uses
+    .map(({ service }) => service)
+    .filter(({ keys }) => mounts.some(mount => mount.keys === keys));
+  const fix = describeWithheldFiles(changes);
+  if (mounts.length > 0)
+    fix.unshift(
+      `Mount the file read-only at ${targets} in ${namesOf(receivers)}. The application then cannot save settings in that file`,
     );
-  };
 
-  const inImage = uses.filter(({ via }) => via === "image");
-  if (
-    inImage.length > 0 &&
-    inImage.every(getsFileOutsideImage) &&
-    !services.some(({ stage }) => stage && buildMayRead(file, stage))
-  ) {
+  // A mount may cover the image's copy.
+  const inImages = uses.filter(
+    ({ via, service: { build, stage } }) =>
+      via === "image" || (build && stage && destinationsOf(file, build, stage.copies).length > 0),
+  );
+  const losers = inImages
+    .filter(({ via, service }) => via === "image" && !getsFileOutsideImage(service, file, draft))
+    .map(({ service }) => service);
+  const isSafeToExclude =
+    losers.length === 0 && !services.some(({ stage }) => stage && buildMayRead(file, stage));
+  const isPublished = changes.some(({ kind }) => kind === "withhold-file");
+  const mustExclude =
+    (isPublished || hasSecrets(file, draft)) &&
+    !services.some(service => needsForBuild(service, file, draft));
+
+  if (inImages.length > 0 && (isSafeToExclude || mustExclude)) {
     changes.push({ kind: "exclude", file });
-    fix.push("Add the file to .dockerignore");
+    fix.push(
+      `Add the file to .dockerignore${losers.length > 0 ? `. For \`docker compose up\`, you must then list the file in the \`env_file\` of ${namesOf(losers)}` : ""}`,
+    );
   }
-  return { fix: fix.join(". "), changes };
+  return { fix: fix.join(". "), changes, values: provided.values };
+}
+
+/** Returns whether `docker compose up` gives a service the values of an env file that its image lacks. */
+function getsFileOutsideImage(service: ServiceView, file: string, draft: Draft): boolean {
+  const { declared, build } =
+    draft.original().view.services.find(({ name }) => name === service.name) ?? service;
+  return (
+    declaredEnvFilesOf(service, draft).includes(file) ||
+    sourceMountsOf(declared, build, draft.folder).size > 0
+  );
+}
+
+const hasSecrets = (file: string, draft: Draft): boolean =>
+  [...lenientEntries(draft.textOf(file))].some(([name, value]) => value !== "" && !mayBePublic(name));
+
+/** Returns whether a service's Dockerfile names an env file, or its build may compile values of that file into the code. */
+function needsForBuild({ build, stage }: ServiceView, file: string, draft: Draft): boolean {
+  if (!build || !stage) return false;
+  const compiled = [...lenientEntries(draft.textOf(file))].filter(
+    ([name, value]) => value !== "" && BUILD_VARIABLE.test(name) && !(name in build.args),
+  );
+  return (
+    isNamedInDockerfile(file, stage) || (isFile(file) && compiled.length > 0 && buildMayRead(file, stage))
+  );
 }
 
 /**

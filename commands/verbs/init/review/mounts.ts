@@ -14,12 +14,13 @@ import { hasCode, isFolder, isInside } from "../../../../components/stack/compos
 import { sourceMountsOf } from "../../../../components/stack/compose/translate/source-mounts";
 import type { Draft } from "../draft/draft";
 import { containerEnvFilesOf, type OpenedFile } from "../draft/env-files";
-import { type Change, mountText, type Suggestion } from "../draft/suggestion";
+import { type Change, combine, mountText, type Suggestion } from "../draft/suggestion";
 import type { ServiceView } from "../draft/view";
 import { ASSET_FOLDER, DEPENDENCY_FOLDER, PROXY } from "../guesses";
 import { displayPath, pathsIn } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { startScriptOf } from "./commands";
+import { describeWithheldFiles, provideEnvFile } from "./env-mounts";
 
 /** Maps a service's source mounts to their local folders. */
 type SourceMounts = ReadonlyMap<Mount, string>;
@@ -54,7 +55,6 @@ export function* sourceMounts(draft: Draft): Generator<Suggestion> {
 function suggestUnmount(service: ServiceView, sources: SourceMounts, draft: Draft): Suggestion {
   const { name, keys } = service;
   const { volumes = [] } = service.declared;
-  const { folders, errors } = draft.view.compose;
   const withImagePath = <T extends { target?: string }>(mount: T) => ({
     ...mount,
     target: pathInImage(mount.target ?? "", service, sources),
@@ -72,35 +72,35 @@ function suggestUnmount(service: ServiceView, sources: SourceMounts, draft: Draf
   const added = moved.map(withImagePath);
 
   const files = envFilesOnlyInSourceMount(service, draft).map(withImagePath);
-
-  // The change is required if a deployment could not upload a mounted folder.
-  const cannotUpload = (folder: string) =>
-    willContainProject(folder, draft) ||
-    Object.values(folders).some(({ absolutePath }) => absolutePath === folder);
+  const provided = combine(files.map(({ file, target }) => provideEnvFile(service, file, target, draft)));
 
   // Describe the changes for the user.
   const targets = [...removed, ...moved].map(({ target }) => target).join(", ");
   const mounted = [
     ...added.map(mountText),
-    ...files.map(
-      ({ file, target }) =>
-        `${displayPath(file)} read-only at ${target} (if an installer must write to it, set the application up with its own commands through \`exec\` instead)`,
-    ),
+    ...provided.changes
+      .filter(change => change.kind === "mount-file")
+      .map(
+        ({ file, target }) =>
+          `${displayPath(file)} read-only at ${target} (if an installer must write to it, set the application up with its own commands through \`exec\` instead)`,
+      ),
   ];
 
   const instead = mounted.length > 0 ? `, and mount ${mounted.join(", ")}` : "";
   return {
     where: name,
     what: `mounts ${[...sources.keys()].map(displayPathOf).join(", ")} over the code in its image`,
-    fix: `Remove the mount at ${targets}${instead}. Files that the service writes into the code's folder, such as SQLite or uploads, then need a volume`,
-    isRequired:
-      [...sources].some(([mount, folder]) => isLocal(mount) && cannotUpload(folder)) ||
-      errors.some(error => error.kind === "local-mount" && error.service === name),
+    fix: [
+      `Remove the mount at ${targets}${instead}`,
+      ...describeWithheldFiles(provided.changes),
+      "Files that the service writes into the code's folder, such as SQLite or uploads, then need a volume",
+    ].join(". "),
     changes: [
       ...[...removed, ...moved].map((mount): Change => ({ kind: "remove-mount", keys, mount })),
       ...added.map((mount): Change => ({ kind: "add-mount", keys, mount })),
-      ...files.map(({ file, target }): Change => ({ kind: "mount-file", keys, file, target })),
+      ...provided.changes,
     ],
+    values: provided.values,
   };
 }
 

@@ -6,11 +6,12 @@ import { tryToApply } from "../draft/verify";
 import { isYes, itemsOf, type Questions, refuse, say, warn } from "../questions";
 import { developmentBuilds } from "./builds";
 import { dataDeletionWarnings, developmentCommands, developmentMode, suggestImagePorts } from "./commands";
+import { dataStoreFiles } from "./data-stores";
 import { missingEnvFiles, uncommittedEnvFiles } from "./env-files";
 import { missingCodeWarnings, sourceMounts, staleAssetWarnings } from "./mounts";
 import { suggestNewPasswords } from "./passwords";
-import { signingKeys } from "./secrets";
 import { privatePorts, profiles, suggestRestartPolicy, tools, unsupportedKeys } from "./services";
+import { signingKeys } from "./signing-keys";
 import { switches } from "./switches";
 
 /**
@@ -28,6 +29,7 @@ const FINDERS: readonly ((draft: Draft) => Iterable<Suggestion>)[] = [
   suggestImagePorts,
   privatePorts,
   sourceMounts,
+  dataStoreFiles,
   uncommittedEnvFiles,
   switches,
   suggestNewPasswords,
@@ -68,8 +70,7 @@ export function review(start: Draft, accepts: (suggestion: Suggestion) => boolea
 }
 
 /**
- * Prints the suggested changes for production, and applies the changes that the user accepts. Without a
- * terminal and without a flag, only the required changes are applied.
+ * Prints the suggested changes for production, and applies the changes that the user accepts.
  * @param check - Refuses a draft that the user must fix first.
  */
 export async function promptForChanges(
@@ -78,14 +79,11 @@ export async function promptForChanges(
   check: (draft: Draft) => void,
 ): Promise<Review> {
   const { applyChanges } = questions.flags;
-  const shouldPrompt = questions.isInteractive && applyChanges === undefined;
-  const result = review(start, ({ isRequired = false }) => applyChanges ?? (shouldPrompt || isRequired));
+  const result = review(start, () => applyChanges ?? true);
 
   printReview(result, start);
-  if (!shouldPrompt && applyChanges === undefined && result.open.some(({ changes }) => changes))
-    say("To have `init` make the changes that were not applied, add --apply-changes.");
   check(result.draft);
-  return shouldPrompt ? confirmChanges(questions, start, result, check) : result;
+  return applyChanges === undefined ? confirmChanges(questions, start, result, check) : result;
 }
 
 const proposalsOf = ({ draft }: Review, start: Draft): Suggestion[] =>

@@ -21,7 +21,7 @@ const NO_PROFILES: Change = { kind: "variable", name: "COMPOSE_PROFILES", value:
 export function* profiles(draft: Draft): Generator<Suggestion> {
   if (draft.profiles.length > 0) return;
 
-  const { written, lookUp, services } = draft.view;
+  const { written, lookUp } = draft.view;
   const declaredProfiles = [
     ...new Set(Object.values(written).flatMap(service => listOf(treeOf(service).profiles).map(String))),
   ];
@@ -38,7 +38,6 @@ export function* profiles(draft: Draft): Generator<Suggestion> {
     where: "profiles",
     what: `active on this machine: ${active.join(", ") || "none"}`,
     fix: `Deploy ${forProduction.join(", ") || "none of them"}`,
-    isRequired: services.length === 0,
     isInput: true,
     changes: [
       { kind: "profiles", profiles: forProduction },

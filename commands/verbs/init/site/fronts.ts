@@ -3,7 +3,7 @@ import { mayBeHttp } from "../../../../components/network/ports";
 import { listOf } from "../../../../components/stack/compose/tree";
 import { portsOf } from "../../../../components/stack/ports";
 import { type Port, portText } from "../draft/suggestion";
-import { namesHost, type ServiceView, type View } from "../draft/view";
+import type { ServiceView, View } from "../draft/view";
 import { BARE_COMMAND, DASHBOARD, DATA_STORE, DEBUG_PORTS, FRONT, PROXY, TOOL } from "../guesses";
 
 /** A service and a port at which visitors may enter the application. */
@@ -103,23 +103,6 @@ function possibleClientsOf(service: ServiceView, services: View["services"]): Se
   return services.filter(other => isApplication(other) && other.declared.image !== service.declared.image);
 }
 
-/** Returns whether a service only supports another service that could be the site. */
-export function isBackingService(service: ServiceView, { services }: View): boolean {
-  const clients = possibleClientsOf(service, services);
-  if (!isApplication(service)) return clients.length > 0;
-
-  const connects = ({ declared, environment }: ServiceView, server: ServiceView) =>
-    server.name in (declared.depends_on ?? {}) ||
-    Object.values(environment).some(value => namesHost(value, server));
-  // A backing service is not named like a frontend, and has a client to which it does not connect itself.
-  return (
-    !FRONT.test(service.name) &&
-    clients
-      .filter(client => client.build ?? containerPorts(client).length > 0)
-      .some(client => connects(client, service) && !connects(service, client))
-  );
-}
-
 /**
  * Returns the service and port to propose as the public site. Returns `undefined` if another service or
  * port could be the site.
@@ -137,8 +120,16 @@ export function defaultFront(services: View["services"]): Front | undefined {
     !(written.ports ?? written.expose) &&
     site?.written.ports;
 
+  // The compose file has already chosen the site if it publishes only that service, unless it serves the other.
+  const hasPorts = ({ declared }: ServiceView) => portsOf(declared).length > 0;
+  const yieldsToSite = (other: ServiceView) =>
+    site &&
+    hasPorts(site) &&
+    !hasPorts(other) &&
+    (PROXY.test(site.software) || !(site.name in (other.declared.depends_on ?? {})));
   const hasOtherCandidate = candidates.some(
-    ({ service }) => service !== site && !isDashboard(service) && !isWorker(service),
+    ({ service }) =>
+      service !== site && !isDashboard(service) && !isWorker(service) && !yieldsToSite(service),
   );
   if (!site || hasOtherCandidate || possibleClientsOf(site, services).length > 0) return undefined;
 

@@ -43,7 +43,7 @@ export const isProxyPort = (port: Port): boolean => isTcp(port) && PROXY_PORTS.i
  * yet.
  */
 export async function promptForMainPort(questions: Questions, view: View): Promise<ServicePort | undefined> {
-  const { isInteractive, flags } = questions;
+  const { flags } = questions;
   const published = view.services
     .flatMap(service => publishedPortsOf(service, view).map(port => ({ service, port })))
     .filter(({ port }) => port.published && isTcp(port));
@@ -54,7 +54,7 @@ export async function promptForMainPort(questions: Questions, view: View): Promi
     if (existing) return [existing];
     const local = service.declared.ports?.find(port => port.target === target)?.published ?? target;
     const isFree = !published.some(({ port }) => port.published === local);
-    return isFree && (isInteractive || flags.port) ? [{ service, port: { published: local, target } }] : [];
+    return isFree ? [{ service, port: { published: local, target } }] : [];
   });
 
   // Offer each port number once, beginning with the likeliest HTTP ports.
@@ -69,7 +69,8 @@ export async function promptForMainPort(questions: Questions, view: View): Promi
   const labels = candidates.slice(0, 10).map(({ service, port }) => `${port.published} (${service.name})`);
   const choices = [...labels, "or none"].join(", ");
   const front = defaultFront(view.services);
-  const proposed = fronts.find(
+  // Only the user can open a port that the compose file keeps private.
+  const proposed = published.find(
     ({ service, port }) => service === front?.service && port.target === front.target,
   );
   const byDefault = fronts.length > 0 ? proposed?.port.published?.toString() : "none";
@@ -77,8 +78,7 @@ export async function promptForMainPort(questions: Questions, view: View): Promi
   return questions.prompt({
     text: `Which port should be open to everyone: ${choices}`,
     flag: "port",
-    // No port is opened that the user has not seen.
-    byDefault: isInteractive ? byDefault : undefined,
+    byDefault,
     parse(typed) {
       const number = typed.toLowerCase().replace(/\/tcp$/, "");
       const chosen = candidates.find(({ port }) => String(port.published) === number);
@@ -107,8 +107,7 @@ const rangeText = (ports: readonly Port[]): string =>
 /**
  * Prompts whether to route, open or close each published port that the firewall does not open yet. Returns
  * the updated stack, routes and open ports.
- * Without prompts, a routed service loses its published ports. Other services keep theirs, but a port that
- * the HTTPS proxy needs is an error.
+ * With `--no-apply-changes`, only a routed service and a service with a port of the HTTPS proxy lose their ports.
  */
 export async function promptForFurtherPorts(
   questions: Questions,
@@ -123,7 +122,7 @@ export async function promptForFurtherPorts(
     if (ports.length === 0) continue;
 
     const takesProxyPort = ingress?.hasBalancer === false && ports.some(isProxyPort);
-    if (questions.mayChange || (questions.isInteractive && takesProxyPort))
+    if (questions.mayChange || takesProxyPort)
       for (const group of ports.length > MAX_QUESTIONS ? [ports] : ports.map(port => [port]))
         entrances = await promptForServicePorts(questions, { service, ports: group }, entrances, ingress);
     else if (start.routes.some(route => route.service.name === service.name)) {
@@ -132,22 +131,9 @@ export async function promptForFurtherPorts(
         ...entrances,
         draft: printNewChanges(draft, apply(draft, suggestClosingPorts(service, ports))),
       };
-    } else if (takesProxyPort) refuseProxyPort(service, ports, start);
+    }
   }
   return entrances;
-}
-
-/** Throws the error for a service that publishes port 80 or 443, which the HTTPS proxy needs. */
-function refuseProxyPort({ name }: ServiceView, ports: readonly Port[], { routes }: Entrances): never {
-  const { published, target } = ports.find(isProxyPort) ?? {};
-  const advice =
-    routes.length > 0
-      ? `If ${name} is the front of your application, use --service ${name}:${target}. Otherwise remove`
-      : "Remove";
-
-  return refuse(
-    `services.${name} publishes port ${published}, which the HTTPS proxy needs. ${advice} that port, or publish a different port`,
-  );
 }
 
 /**
@@ -172,7 +158,7 @@ async function promptForServicePorts(
   say(
     `${service.name} also publishes ${rangeText(ports)}. The stack's other services do not need a published port.`,
   );
-  if (explanations.some(Boolean)) say(`You can ${explanations.filter(Boolean).join(", or ")}.`);
+  if (explanations.some(Boolean)) questions.explain(`You can ${explanations.filter(Boolean).join(", or ")}.`);
 
   const choices = [...(mayRoute ? ["route"] : []), ...(mayOpen ? ["open"] : []), "close"];
   const answer =

@@ -2,7 +2,6 @@
 import { domainToASCII } from "node:url";
 
 import { isHostName } from "../../../../components/network/ingress";
-import { mayBeHttp } from "../../../../components/network/ports";
 import { type Change, namesOf, portText, type Suggestion } from "../draft/suggestion";
 import type { ServiceView, View } from "../draft/view";
 import { type Questions, refuse, say, warn } from "../questions";
@@ -13,7 +12,6 @@ import {
   frontsOf,
   frontText,
   imagePorts,
-  isBackingService,
   isTool,
   publishedPortsOf,
 } from "./fronts";
@@ -80,26 +78,13 @@ export function routeSuggestion({ url, service, target }: Route, view: View): Su
  */
 export function promptForFront(questions: Questions, view: View, proxy?: ServiceView): Promise<Front> {
   const fronts = frontsOf(view).map(frontText);
-  const published = view.services.flatMap(service =>
-    publishedPortsOf(service, view)
-      .filter(({ target = 0, protocol = "tcp" }) => protocol === "tcp" && mayBeHttp(target))
-      .map(({ target = 0 }) => frontText({ service, target })),
-  );
-
-  // Without a terminal, a service is chosen only if it has no alternative.
-  const [first, second] =
-    [fronts.filter(front => published.includes(front)), fronts, published].find(
-      candidates => candidates.length > 0,
-    ) ?? [];
-  const service = view.services.find(({ name }) => name === first?.split(":")[0]);
-  const onlyCandidate = service && !second && !isBackingService(service, view) ? first : undefined;
   const proposed = defaultFront(proxy ? [proxy] : view.services);
 
   if (fronts.length > 1) say(`These services and ports may serve the site: ${fronts.join(", ")}.`);
   return questions.prompt({
     text: "The service and container port behind the domain, as SERVICE:PORT",
     flag: "service",
-    byDefault: questions.isInteractive ? proposed && frontText(proposed) : onlyCandidate,
+    byDefault: proposed && frontText(proposed),
     parse: typed => parseServiceAndPort(typed, view),
   });
 }

@@ -107,7 +107,7 @@ async function promptForDomain(questions: Questions): Promise<string | undefined
   return questions.prompt({
     text: "Domain for HTTPS, such as shop.example.com (Enter for none)",
     flag: "domain",
-    byDefault: questions.isInteractive && (service ?? loadBalancer) ? undefined : "",
+    byDefault: (service ?? loadBalancer) ? undefined : "",
     parse: typed => (isNone(typed) ? undefined : hostName(typed)),
   });
 }

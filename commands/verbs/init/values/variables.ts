@@ -8,17 +8,24 @@ import type { Draft } from "../draft/draft";
 import { allSettingsOf, servicesOf } from "../draft/settings";
 import { type Change, namesOf } from "../draft/suggestion";
 import { INTERNAL_SECRET } from "../guesses";
-import { type Questions, refuse, say } from "../questions";
+import { type Questions, refuse } from "../questions";
 import { randomKeyFor } from "../review/secrets";
 import { isDataStore } from "../site/fronts";
 
 /**
  * Prompts for the first variable that the compose files need and that has no value, and repeats until none
  * is left.
+ * @param unanswered - The variables that got no answer. The draft's validation then lists all of them at once.
  */
-export async function promptForVariables(questions: Questions, draft: Draft): Promise<Draft> {
-  const [name] = draft.view.compose.errors.flatMap(({ variable }) => variable ?? []);
-  if (!name || !questions.isInteractive) return draft;
+export async function promptForVariables(
+  questions: Questions,
+  draft: Draft,
+  unanswered: readonly string[] = [],
+): Promise<Draft> {
+  const name = draft.view.compose.errors
+    .flatMap(({ variable }) => variable ?? [])
+    .find(variable => !unanswered.includes(variable));
+  if (!name) return draft;
 
   // Try an empty value, to learn whether it is allowed and which services use the variable.
   const withEmptyValue = withVariable(name, { value: "", isSecret: false }, draft);
@@ -38,14 +45,14 @@ export async function promptForVariables(questions: Questions, draft: Draft): Pr
           String(service.templates.command).includes(name)),
     );
   if (INTERNAL_SECRET.test(name) && !isSharedWithDataStore && uses.length > 0)
-    say(
+    questions.explain(
       `${name} is passed only to ${namesOf(servicesOf(uses))}, so the value is probably shared with a system outside this stack. Enter the value that the other system expects.`,
     );
 
   // Propose a random value only for a secret that nothing outside the stack needs to know.
   const defaultsToRandom = SIGNING_KEY.test(name) || (INTERNAL_SECRET.test(name) && isSharedWithDataStore);
   const otherDefault = mayBeEmpty && isOptional(name) ? "empty" : undefined;
-  const value = await questions.prompt({
+  const value = await questions.promptIfPossible({
     text: `Production's value of ${name} (or the word random${mayBeEmpty ? " or empty" : ""})`,
     isSecret: !isOptional(name),
     byDefault: defaultsToRandom ? "random" : otherDefault,
@@ -56,11 +63,13 @@ export async function promptForVariables(questions: Questions, draft: Draft): Pr
       return typed === "random" ? randomKeyFor(name) : typed;
     },
   });
+  if (value === undefined) return promptForVariables(questions, draft, [...unanswered, name]);
 
   const isInBuild = uses.some(({ place }) => place === "argument") && mayBePublic(name);
   return promptForVariables(
     questions,
     withVariable(name, { value, isSecret: !isInBuild && isSecret(name, value, draft.names) }, draft),
+    unanswered,
   );
 }
 

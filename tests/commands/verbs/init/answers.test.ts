@@ -30,10 +30,10 @@ test.each([
   expect(printed).toContain(`Service  ${front}\n`);
 });
 
-test("without a domain, a port on 127.0.0.1 can be opened", async () => {
+test("without a domain, a port on 127.0.0.1 is opened only on request", async () => {
   const { services } = await interview(
     { "compose.yaml": built().replace("8080", "127.0.0.1:8080") },
-    {},
+    { "Which port": ["", "8080"] },
     { domain: undefined },
   );
   expect(services.web?.ports).toMatchObject([{ published: 8080, target: 3000 }]);

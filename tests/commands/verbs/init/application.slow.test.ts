@@ -24,7 +24,7 @@ describe("compose files", () => {
       /an overlay of compose.yaml/,
     ],
     ["\ufeffservices:\r\n  web: { build: . }", {}, ["compose.yaml", "compose.prod.yaml"], /an overlay/],
-    [built(), { yes: true }, ["compose.yaml"], /warning: .* add --compose compose.prod.yaml/],
+    [built(), { yes: true }, ["compose.prod.yaml"], /Files to deploy.*: compose.prod.yaml/],
     [
       built(),
       { compose: ["compose.yaml", "./compose.prod.yaml"] },
@@ -121,11 +121,16 @@ volumes: { modules: , logs: }`,
     expect(services).toMatchObject({ mail: {}, web: { volumes: [{}, { target: "/srv/media" }] } });
   });
 
-  test("--yes warns, and removes only the mount that would be refused", async () => {
-    const { services, builds } = await interview(DEVELOPMENT, {}, { yes: true });
+  test("--no-apply-changes only warns", async () => {
+    const files = {
+      ...DEVELOPMENT,
+      "compose.yaml": DEVELOPMENT["compose.yaml"].replace('".:/app", ', ""),
+      ".dockerignore": ".env",
+    };
+    const { services, builds } = await interview(files, {}, { yes: true, applyChanges: false });
     expect([Object.keys(services), builds.web?.target]).toEqual([["mail", "web"], "dev"]);
     expect(printed).toMatch(
-      /warning: web: DEBUG is true[^]*--apply-changes[^]*Service {2}web:5173[^]*Values {3}from this machine at each release: .env/,
+      /warning: web: DEBUG is true[^]*Service {2}web:5173[^]*Values {3}from this machine at each release: .env/,
     );
   });
 
@@ -269,9 +274,9 @@ describe("a Dockerfile that no compose file builds", () => {
 
   test.each<[Typed, Partial<Flags>]>([
     [{ "No compose file": ["no"] }, {}],
-    [{}, { yes: true }],
+    [{}, { yes: true, applyChanges: false }],
   ])("gets none with %j and %j", async (typed, flags) => {
-    await expect(interview({}, typed, flags)).rejects.toThrow("write one with --apply-changes");
+    await expect(interview({}, typed, flags)).rejects.toThrow("Let `init` write one");
     expect(["compose.yaml", "deploy"].filter(existsSync)).toEqual([]);
   });
 });

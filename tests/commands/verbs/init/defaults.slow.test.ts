@@ -38,16 +38,14 @@ describe("the site's service", () => {
     `app: { build: ., expose: [8000], depends_on: [vectors] }, ${STORE}`,
     `app: { build: ., environment: ["URL=http://vectors:6333"] }, ${LOCAL_STORE}`,
     'app: { build: . }, search: { image: meilisearch, ports: ["7700:7700"] }',
+    `app: { build: . }, ${STORE}`,
+    'app: { build: ., expose: [8000], depends_on: [vectors] }, vectors: { build: ., ports: ["6333:6333"] }',
   ])("is not the database with --yes in %s", services =>
     expect(interview(compose(services), {}, { yes: true })).rejects.toThrow("set --service"),
   );
 
-  test.each([
-    ["nginx", "build: ., expose: [8000], depends_on: [main]"],
-    ["shop", "build: ., expose: [8000]"],
-    ["shop", "image: backup, depends_on: [main]"],
-  ])("is the published %s with --yes, beside {%s}", async (image, other) => {
-    const files = compose(`other: { ${other} }, main: { image: ${image}, ports: ["8080:80"] }`);
+  test.each(["image: nginx", "build: ."])("is the only published service, with {%s}", async keys => {
+    const files = compose(`other: { build: ., expose: [8000] }, main: { ${keys}, ports: ["8080:80"] }`);
     expect((await interview(files, {}, { yes: true })).urls).toEqual({ "example.com": "main" });
   });
 });

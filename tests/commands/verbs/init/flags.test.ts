@@ -26,13 +26,21 @@ async function run(compose: string, flags: Partial<Flags>): Promise<Config> {
   return readConfig();
 }
 
-test("without a domain, there is no ingress, and only the confirmed port is open", async () => {
+test("without a domain, there is no ingress, and only the chosen port is open", async () => {
   expect(await run(TWO_PORTS, { port: "80/tcp", region: " AMS3" })).toEqual({
     "shop:region": "ams3",
     "shop:logRetention": { days: 14 },
     "shop:managers": { count: 1, size: "s-1vcpu-2gb", image: "debian-13-x64" },
     "shop:firewall": { sshFrom: ["192.0.2.7/32"], publish: ["80/tcp"] },
-    "shop:stacks": { shop: { compose: "../docker-compose.yml", envFiles: [], readinessCheck: true } },
+    "shop:deletionProtection": true,
+    "shop:stacks": {
+      shop: {
+        compose: "../docker-compose.yml",
+        overrides: ["compose.swarm.yaml"],
+        envFiles: [],
+        readinessCheck: true,
+      },
+    },
   });
   expect(printed).toMatch(
     /\$12 a month[^]*http:\/\/IP:80\n[^]*~\/.pulumi[^]*Back up the state and its passphrase/,
@@ -153,17 +161,19 @@ test.each<[string, Partial<Flags>, true | undefined]>([
   ["/srv:/data:ro", { yes: false }, undefined],
   ["/var/run/docker.sock:/socket", { yes: false }, undefined],
   ["./data:/data", { yes: false, deletionProtection: false }, undefined],
-  ["./data:/data", {}, undefined],
-  ["./data:/data", { deletionProtection: true }, true],
+  ["./data:/data", {}, true],
+  ["./data:/data", { applyChanges: true }, true],
+  ["./data:/data", { deletionProtection: false }, undefined],
+  ["/srv:/data:ro", { deletionProtection: true }, true],
 ])("with the mount %s and %j, Enter sets `deletionProtection` to %s", async (mount, flags, expected) => {
   rmSync("Dockerfile");
-  const compose = `services: { db: { image: postgres, volumes: ["${mount}"] } }`;
+  const compose = `services: { app: { image: python, volumes: ["${mount}"] } }`;
   const config = await run(compose, flags);
   expect(config["shop:deletionProtection"]).toBe(expected);
 });
 
 test.each([
-  [".dockerignore", undefined, ".dockerignore\ndocker-compose.yml\ndeploy\n"],
+  [".dockerignore", undefined, ".dockerignore\n.git\ndocker-compose.yml\ndeploy\n"],
   [".dockerignore", "*\r\n!**/*.js", "*\r\n!**/*.js\r\ndocker-compose.yml\r\ndeploy\r\n"],
   ["Dockerfile.dockerignore", ".git\n", ".git\ndocker-compose.yml\ndeploy\n"],
 ])("%s with %j keeps the project out of the build context", async (file, before, after) => {
@@ -173,11 +183,12 @@ test.each([
 });
 
 test.each<[string, Partial<Flags>, RegExp]>([
-  [TWO_PORTS, {}, /set --port/],
+  [TWO_PORTS.replace("80:8000", "127.0.0.1:80:8000"), {}, /set --port/],
+  [TWO_PORTS, { service: "web:8000" }, /set --domain/],
   [TWO_PORTS, { port: "8000" }, /--port: no service publishes "8000"/],
   [TWO_PORTS, { region: "frankfurt" }, /--region: the regions are .*fra1/],
   [TWO_PORTS, { domain: "example.com/shop" }, /--domain: .* is not a host name/],
-  [TWO_PORTS, { domain: "example.com", service: "db:5432" }, /services.web publishes port 80/],
+  [TWO_PORTS, { state: "s3://files", backupBucket: "files" }, /files has Pulumi's state/],
   [TWO_PORTS, { port: "80", stack: "old" }, /already has the Pulumi stack shop\/old/],
   [TWO_PORTS, { port: "80", backupEndpoint: "s3.example" }, /set --backup-bucket/],
   [
@@ -190,7 +201,7 @@ test.each<[string, Partial<Flags>, RegExp]>([
   ["services: { web: { build: missing } }", {}, /missing.* does not exist/],
   ["services: { web: { image: registry.example/team/web:1 } }", {}, /set --registry-user/],
   [BUILT.replace("build: .", "build: { platforms: [linux/amd64, linux/arm64] }"), {}, /only one platform/],
-  [BUILT.replace("build: .", 'build: ., ports: ["7948:80"]'), {}, /the image store/],
+  [BUILT.replace("build: .", 'build: ., ports: ["7948:80"]'), { applyChanges: false }, /the image store/],
   [BUILT, { ...PUSH, domain: "example.net" }, /already routes shop.example.com/],
   [BUILT, { ...PUSH, registryUser: "you" }, /does not let you pull team\/shop/],
   [BUILT, { repository: "stranger.example/shop" }, /docker login stranger.example/],

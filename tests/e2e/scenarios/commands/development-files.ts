@@ -10,9 +10,9 @@ import type { Scenario } from "../../runner/scenario";
 
 /** Returns a site that stores the request's user agent as an order, if that starts with "order". */
 const site = (folder: string, data = "/app/uploads", port = 8000): Contents => ({
-  [`${folder}/Dockerfile`]: `FROM lab/workload:1\nWORKDIR /app\nCOPY . .\nRUN chmod +x cgi-bin/*\nSTOPSIGNAL SIGKILL\nCMD ["httpd", "-f", "-p", "${port}"]\n`,
+  [`${folder}/Dockerfile`]: `FROM lab/workload:1\nWORKDIR /app\nCOPY . .\nRUN chmod +x public/cgi-bin/*\nSTOPSIGNAL SIGKILL\nCMD ["httpd", "-f", "-p", "${port}", "-h", "public"]\n`,
   [`${folder}/uploads/.keep`]: "",
-  [`${folder}/cgi-bin/index.cgi`]: `#!/bin/sh
+  [`${folder}/public/cgi-bin/index.cgi`]: `#!/bin/sh
 [ -e /app/.env ] && . /app/.env
 case $HTTP_USER_AGENT in order*) echo "$HTTP_USER_AGENT" >${data}/orders ;; esac
 printf 'Content-Type: text/plain\\r\\n\\r\\n'
@@ -106,8 +106,6 @@ async function twoReleases(example: Example): Promise<void> {
   const root = path.resolve(reader.clone, "../applications");
   for (const [name, [files]] of Object.entries(APPLICATIONS))
     await initialize(example, name, save(path.join(root, name), files));
-  // `init` only advises this, because their builds might read the file.
-  await reader.run(`echo .env | tee -a ${root}/{dotenv-in-image,env-text}/.dockerignore`);
   await reader.configure(
     { "ingress.domains": ["shop", ...NAMES].map(name => `${name}.example.org`) },
     "prod",

@@ -143,13 +143,16 @@ function expectedOf(
     return wordsOf(/and use it in .*/g).includes(name) ? value.replace(PASSWORD, password) : value;
   };
   const unmounted = wordsOf(/Remove the mount at [^.]*/g);
+  const mounted = [...listed.matchAll(/Mount the volume (\S+) at (\S+)\./g)].map(
+    ([, source, target]) => `${source}:${target}`,
+  );
   const closed = wordsOf(/(Do not publish|in place of the port|publishes port) \S+/g);
 
   return {
     environment: Object.fromEntries(
       Object.entries(environment).map(([name, value]) => [name, valueOf(name, value)]),
     ),
-    mounts: mounts.filter(mount => !unmounted.includes(mount.split(":")[1] ?? "")),
+    mounts: [...mounts.filter(mount => !unmounted.includes(mount.split(":")[1] ?? "")), ...mounted],
     ports: ports.filter(
       port => !closed.some(text => [text, `${text}/tcp`, `${text}:${text}/tcp`].includes(port)),
     ),

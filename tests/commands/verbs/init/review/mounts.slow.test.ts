@@ -38,19 +38,6 @@ describe("data", () => {
       /\(DB_CONNECTION\)/,
     ],
     ["that only the settings name", DJANGO, /settings.py/],
-    [
-      "server that mounts only a dump",
-      {
-        "compose.yaml": built("", "db: { image: postgres, volumes: [./dump.sql:/dump.sql] },"),
-        "dump.sql": "select 1;",
-      },
-      /db: is a database without a volume/,
-    ],
-    [
-      "server without a volume",
-      { "compose.yaml": built("", "db: { image: postgres },") },
-      /db: is a database without a volume/,
-    ],
   ])("a database %s gets the warning that DATA IS LOST", async (_name, files, cause) => {
     await interview({ ...MOUNTED, ...files });
     expect(/warning: .*DATA IS LOST.*/.exec(printed)?.[0]).toMatch(cause);
@@ -131,7 +118,7 @@ COPY --chown=rails:rails --from=build /rails /rails`,
   ])("an ignored data folder with %j gets a volume that starts empty", async (local, ignored) => {
     commit(IN_FOLDER);
     expect((await interview(local)).containers.web?.mounts).toEqual(["data:/app/data"]);
-    expect(programs.read(".dockerignore")).toBe(`.dockerignore\n${ignored}compose.yaml\ndeploy\n`);
+    expect(programs.read(".dockerignore")).toBe(`.dockerignore\n.git\n${ignored}compose.yaml\ndeploy\n`);
   });
 
   describe.each([{}, { yes: true }])("with %j", flags => {

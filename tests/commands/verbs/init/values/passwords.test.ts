@@ -77,7 +77,7 @@ test.each<[string, Contents, Partial<Flags>, boolean]>([
   ["DB_HOST=db", {}, {}, false],
   ["DB_HOST=db", {}, { yes: true, applyChanges: true }, false],
   ["DB_URL=postgres://shop:shop@db.example.net/shop", {}, {}, false],
-  ["DB_PASSWORD=shop", {}, { yes: true }, true],
+  ["DB_PASSWORD=shop", {}, { yes: true, applyChanges: false }, true],
   ["DB_PASSWORD=shop", { "db/PG_VERSION": "17" }, {}, false],
 ])("with %s, %j and %j, the password stays (with a warning: %s)", async (line, files, flags, warns) => {
   const { db, web } = (

@@ -128,10 +128,10 @@ describe("env files", () => {
   });
 
   test.each(["", "env_file: .env"])("with {%s}, .env does not outrank `environment`", async keys => {
-    const environment = { PAYMENTS: "live", SECRET_KEY: REAL, NODE_ENV: "staging" };
+    const environment = { PAYMENTS: "live", DEBUG: "off", NODE_ENV: "staging" };
     const files = {
       "compose.yaml": built(`environment: ${JSON.stringify(environment)}, ${keys}`),
-      ".env": "PAYMENTS=sandbox\nSECRET_KEY=changeme\nNODE_ENV=development\n",
+      ".env": "PAYMENTS=sandbox\nDEBUG=true\nNODE_ENV=development\n",
     };
     commit(files);
     expect((await interview(files)).containers.web?.environment).toEqual(environment);
@@ -218,8 +218,8 @@ describe("env files", () => {
     expect(plainText()).not.toContain("Zq8");
   });
 
-  test("with --yes, a sample is only named", () =>
-    expect(interview({ ...LISTED, ".env.example": "A=1" }, {}, { yes: true })).rejects.toThrow(
+  test("with --no-apply-changes, a sample is only named", () =>
+    expect(interview({ ...LISTED, ".env.example": "A=1" }, {}, { applyChanges: false })).rejects.toThrow(
       "Copy .env.example to .env",
     ));
 });
@@ -234,21 +234,12 @@ describe("switches and keys", () => {
     ["DISABLE_DEBUG", "true", "true"],
     ["PLAID_ENV", "development", "development"],
     ["SECRET_KEY", "changeme", RANDOM],
-    ["SECRET_KEY", REAL, REAL],
+    ["SECRET_KEY", REAL, RANDOM],
   ])("%s=%s becomes %p", async (name, before, after) => {
     const { containers } = await interview({
       "compose.yaml": built(`environment: [${name}=${before}]`),
     });
     expect(containers.web?.environment).toEqual({ [name]: after });
-  });
-
-  test.each([REAL, "changeme"])("the key %s stays if another service has it too", async key => {
-    const compose = built(
-      `environment: [SECRET_KEY=${key}]`,
-      `minio: { image: minio, environment: [MINIO_ROOT_PASSWORD=${key}] },`,
-    );
-    const { web, minio } = (await interview({ "compose.yaml": compose })).containers;
-    expect([web?.environment.SECRET_KEY, minio?.environment.MINIO_ROOT_PASSWORD]).toEqual([key, key]);
   });
 
   test("each value that only the user can choose is named in a warning", async () => {
