@@ -10,7 +10,7 @@ import { withSingleDefinitions } from "../../values/layout";
 import type { Values } from "../../values/values";
 import { describeChanges } from "./describe";
 import { editValues } from "./edit";
-import { groupsOf } from "./groups";
+import { describeSourceOrLack, groupsOf } from "./groups";
 import { checkName, readValue, targetOf } from "./input";
 import { type ConfiguredStack, configuredStacks, errorLines } from "./stacks";
 import { warningsOf } from "./warnings";
@@ -26,14 +26,15 @@ interface ForServices extends InStack {
 /** `env list`: prints each variable with its services and its source, but without its value. */
 export async function list(source: Source, options: InStack & Json): Promise<void> {
   const stacks = options.in === undefined ? await configuredStacks(source) : [await stackOf(source, options)];
-  const variables = stacks.flatMap(stack =>
-    groupsOf(stack.read()).map(({ name, services, sources }) => ({
+  const variables = stacks.flatMap(stack => {
+    const values = stack.read();
+    return groupsOf(values, values.entries, describeSourceOrLack).map(({ name, services, sources }) => ({
       stack: stack.name,
       name,
       services,
       sources,
-    })),
-  );
+    }));
+  });
 
   const rows = variables.map(({ stack, name, services, sources }) => [
     stacks.length > 1 ? stack : "",

@@ -9,7 +9,11 @@ export interface Group {
 }
 
 /** Groups the entries that have the same name and value, and sorts the groups by name. */
-export function groupsOf(values: Values, entries: readonly Entry[] = values.entries): Group[] {
+export function groupsOf(
+  values: Values,
+  entries: readonly Entry[] = values.entries,
+  describe: (entry: Entry, values: Values) => string = describeSource,
+): Group[] {
   const groups = new Map<string, { name: string; value?: string; members: Entry[] }>();
   for (const entry of entries) {
     const { name, value } = entry;
@@ -24,7 +28,7 @@ export function groupsOf(values: Values, entries: readonly Entry[] = values.entr
       name,
       value,
       services: [...new Set(members.flatMap(entry => values.servicesOf(entry)))].sort(),
-      sources: [...new Set(members.map(describeSource))],
+      sources: [...new Set(members.map(entry => describe(entry, values)))],
     }))
     .sort((a, b) => a.name.localeCompare(b.name, "en"));
 }
@@ -38,4 +42,17 @@ function describeSource({ name, source, variable = name }: Entry): string {
         ? `local ${source.name}`
         : source.name;
   return where.replaceAll("`", "") + (variable === name ? "" : `, as ${variable}`);
+}
+
+/** Like `describeSource`, but says "not set" if a service gets an empty value, or only the default of `${NAME:-default}`. */
+export function describeSourceOrLack(entry: Entry, { merged }: Values): string {
+  const { name, value, variable } = entry;
+  if (value === undefined) return describeSource(entry);
+
+  const given = variable === undefined ? value : merged.lookUp(variable);
+  if (given) return describeSource(entry);
+
+  const alias = variable === undefined || variable === name ? "" : `, as ${variable}`;
+  if (value !== "") return `not set${alias} (the compose file has a default)`;
+  return given === undefined ? `not set${alias}` : `not set (empty in ${describeSource(entry)})`;
 }

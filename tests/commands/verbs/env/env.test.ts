@@ -55,6 +55,17 @@ describe("list", () => {
     expect(output).not.toMatch(OLD_SECRETS);
   });
 
+  test("an empty value and a default count as not set", async () => {
+    const storedFiles = { "app.env": { API_KEY: "API_KEY=" } };
+    const environment = { worker: { MASTER_KEY: "MASTER_KEY=" } };
+    configure({ shop: { ...SHOP, storedFiles, environment } });
+    const { stdout } = await env("list");
+
+    expect(stdout).toMatch(/^API_KEY +web +not set \(empty in stored app\.env\)$/m);
+    expect(stdout).toMatch(/^MASTER_KEY +worker +not set \(empty in the stack's environment\)$/m);
+    expect(stdout).toMatch(/^DEBUG +web +not set \(the compose file has a default\)$/m);
+  });
+
   test("its JSON has the same, and no value", async () => {
     const { stdout, output } = await env("list --json");
 
