@@ -24,6 +24,8 @@ export interface Cluster {
   readonly unlisted?: readonly NodeOutput[];
   /** The names of the Docker stacks that the Pulumi stack's state has on this cluster. */
   readonly stacks?: readonly string[];
+  /** The warnings of those stacks' last deployments about sample signing keys. */
+  readonly sampleKeys?: readonly string[];
   /** The address at which clients reach one of the swarm's managers. */
   readonly controlEndpoint: string;
   readonly user: string;

@@ -30,6 +30,15 @@ export function isCommitted(file: string): boolean {
   return isTracked && git(folder, "status", "--porcelain", "--", name) === "";
 }
 
+/** Returns a file as the last commit has it. A file that a filter such as git-crypt encrypts stays encrypted. */
+export const committedTextOf = (file: string): string | undefined =>
+  git(path.dirname(file), "cat-file", "blob", `HEAD:./${path.basename(file)}`);
+
+export function isIgnoredByGit(file: string): boolean {
+  const ignored = ["--others", "--ignored", "--exclude-standard"];
+  return Boolean(git(path.dirname(file), "ls-files", ...ignored, "--", path.basename(file)));
+}
+
 /** Returns who is acting: the user who started a GitHub workflow, Git's user name, or the login. */
 export function currentUser(folder = "."): string {
   const { GITHUB_ACTOR, USER, USERNAME, LOGNAME } = process.env;

@@ -14,6 +14,8 @@ export interface Hazard extends ValidationError {
   readonly service?: string;
   /** Tells the hazards of one rule and service apart, such as a mount's target. The same on every machine. */
   readonly subject: string;
+  /** Set if the user has consented, and should still be reminded. Such a hazard is only a warning. */
+  readonly isAllowed?: boolean;
   /**
    * Returns whether the hazard was in a deployment by version 0.12.0 or earlier, which recorded no hazards. By default,
    * that is assumed if the deployment had the service.

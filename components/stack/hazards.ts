@@ -4,9 +4,9 @@
  * Each deployment lists its hazards in its secret input, which is no trigger. The list therefore changes only together
  * with the stack, and preview/snapshot.ts keeps it through a failed deployment. A new swarm does not affect the list.
  */
-import { raise } from "../common/errors";
+import { raise, type ValidationError } from "../common/errors";
 import { log } from "../common/log";
-import type { Snapshot, StackHistory } from "../last-state/stacks";
+import type { ServiceSnapshot, Snapshot, StackHistory } from "../last-state/stacks";
 import type { Compose } from "./compose/compose";
 import { getOwnProperty, treeOf } from "./compose/tree";
 import type { StackContext } from "./context";
@@ -27,16 +27,24 @@ export async function refuseNewHazards(
   hazards: readonly Hazard[],
 ): Promise<string[]> {
   const history = await context.history;
-  const added = hazards.filter(hazard => !alreadyRuns(hazard, compose, history));
+  const added = hazards.filter(hazard => !hazard.isAllowed && !alreadyRuns(hazard, compose, history));
 
   if (added.length > 0 && !(await isRestored(context, compose))) {
-    const errors = added.map(({ path, reason }) => ({ path, reason }));
+    const errors = messagesOf(added);
     raise(context.errorPrefix, errors, hasNeverBegun(history) ? restoreAdvice(context) : undefined);
   }
 
-  for (const { path, reason } of hazards) void log.warn(`${path}: ${reason}`, context.parent);
+  for (const warning of warningsOf(hazards)) void log.warn(warning, context.parent);
   return [...new Set(hazards.map(idOf))].sort();
 }
+
+/** Returns each message once. Several services may share a hazard. */
+const messagesOf = (hazards: readonly Hazard[]): ValidationError[] => [
+  ...new Map(hazards.map(({ path, reason }) => [path + reason, { path, reason }])).values(),
+];
+
+export const warningsOf = (hazards: readonly Hazard[]): string[] =>
+  messagesOf(hazards).map(({ path, reason }) => `${path}: ${reason}`);
 
 function alreadyRuns(hazard: Hazard, compose: Compose, history: StackHistory): boolean {
   const { before, accepted } = baselineOf(history) ?? {};
@@ -57,11 +65,16 @@ function ranUnrecorded(
   if (service === undefined ? Object.keys(before.services).length === 0 : !former) return false;
 
   const present = getOwnProperty(snapshotOf({ compose: file, contents }).services, key);
-  const isSame = (kind: "settings" | "variables", name: string) =>
-    getOwnProperty(former?.[kind], name) === getOwnProperty(present?.[kind], name);
   return wasIn({
     definition: deployment && treeOf(getOwnProperty(treeOf(treeOf(deployment.compose).services), key)),
-    hasSameSetting: name => isSame("settings", name),
-    hasSameVariable: name => isSame("variables", name),
+    hasSameSetting: name =>
+      getOwnProperty(former?.settings, name) === getOwnProperty(present?.settings, name),
+    hasSameVariable: name => variableOf(former, name) === variableOf(present, name),
   });
+}
+
+/** Returns the hash of a variable in a service's environment, or else in an env file that the service mounts. */
+function variableOf(service: ServiceSnapshot | undefined, name: string): string | undefined {
+  const places = [service?.variables, ...Object.values(service?.envFiles ?? {})];
+  return places.map(variables => getOwnProperty(variables, name)).find(Boolean);
 }

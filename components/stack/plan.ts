@@ -16,8 +16,9 @@ import { mapValues } from "./compose/tree";
 import type { StackContext } from "./context";
 import { editedEnvFileNotes } from "./edited-env-files";
 import { describeFolders } from "./folders";
-import { refuseNewHazards } from "./hazards";
+import { refuseNewHazards, warningsOf } from "./hazards";
 import { closedPortWarnings, reservedPortErrors } from "./ports";
+import { sampleKeyHazards } from "./sample-keys";
 import { unservedUrlErrors } from "./served-names";
 import { secretNames, unusedVariableWarnings, variablesAsText } from "./variables";
 
@@ -29,6 +30,8 @@ export interface Plan {
       readonly imageSources: Record<string, string>;
       readonly origin: Origin;
       readonly hazardIds: string[];
+      /** The warnings about sample signing keys, which `status` repeats. */
+      readonly sampleKeys: string[];
     }
   >;
   /** The stack with each secret value replaced by `HIDDEN`, for display in a preview. */
@@ -74,7 +77,10 @@ export function planOf(context: StackContext): Plan {
     raise(errorPrefix, [...real.errors, ...reservedPortErrors(real, cluster?.ports ?? {}), ...unserved]);
     if (!last.isKnown && Object.keys(real.file.volumes).length > 0)
       throw unreadableStateError(`whether ${name} was renamed, and would start on empty volumes`);
-    const hazardIds = await refuseNewHazards(context, real, real.hazards);
+    const keys = merged
+      ? sampleKeyHazards({ ...requested, secrets }, real, merged, await known(openPorts))
+      : [];
+    const hazardIds = await refuseNewHazards(context, real, [...real.hazards, ...keys]);
 
     const variables = mapValues(requested.variables, (value, key) => (secret.includes(key) ? HIDDEN : value));
     const redacted = readCompose({ ...requested, variables, secrets, hides: true });
@@ -86,7 +92,12 @@ export function planOf(context: StackContext): Plan {
     if (merged && settingPrefix && describesChanges())
       for (const note of editedEnvFileNotes(context.resourceName, merged)) void log.info(note, parent);
 
-    const unused = unusedVariableWarnings(requested.variables, merged?.used);
+    // A variable that repeats a sample key is the consent to that key.
+    const consents = keys.filter(({ isAllowed }) => isAllowed).map(({ subject }) => subject);
+    const unused = unusedVariableWarnings(
+      requested.variables,
+      new Set([...(merged?.used ?? []), ...consents]),
+    );
     for (const warning of [...real.warnings, ...folders.warnings, ...unused]) void log.warn(warning, parent);
     // `real` masks nothing, and `redacted` masks both secret variables and values from env files. `masked` is in between: it
     // masks only the secret variables.
@@ -134,7 +145,12 @@ export function planOf(context: StackContext): Plan {
     const plain = [...real.plain, ...inNames, ...inVolumes, ...routed].filter(
       value => !secrets.includes(value),
     );
-    return { real: { ...real, hidden, plain, imageSources, origin, hazardIds }, redacted, masked };
+    const sampleKeys = warningsOf(keys);
+    return {
+      real: { ...real, hidden, plain, imageSources, origin, hazardIds, sampleKeys },
+      redacted,
+      masked,
+    };
   });
 
   pulumi.all([variants.masked, openPorts]).apply(([compose, open]) => {

@@ -88,6 +88,7 @@ export class SwarmStack extends pulumi.ComponentResource {
     const { planOf } = require("./plan") as typeof Plans;
     // eslint-disable-next-line @typescript-eslint/no-require-imports
     const { deploy } = require("./deploy") as typeof Deployments;
+    let sampleKeys: pulumi.Output<string[]> | undefined;
     this.services = withProgramCluster(args.cluster, cluster => {
       cluster?.protection.include(`${name}-stack`, this);
       const context = {
@@ -99,6 +100,7 @@ export class SwarmStack extends pulumi.ComponentResource {
       if (cluster) registerStack(cluster.resource, nameInSwarm);
 
       const plan = planOf(context);
+      sampleKeys = plan.real.sampleKeys;
       announceUrls(context, plan.real);
       return servicesOf(context, plan, deploy(context, plan, removal(context)));
     });
@@ -106,7 +108,8 @@ export class SwarmStack extends pulumi.ComponentResource {
     // Pulumi reports a failure through the outputs, even if nothing else waits for the deployment.
     deployed.catch(() => undefined);
     stackDeployments().push(deployed);
-    this.registerOutputs({ services: this.services });
+    // `status` reads `sampleKeys`, which must describe a deployment that has succeeded.
+    this.registerOutputs({ services: this.services, sampleKeys: this.services.apply(() => sampleKeys) });
   }
 }
 

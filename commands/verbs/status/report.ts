@@ -70,6 +70,8 @@ export interface StatusReport {
   readonly files: FilesView;
   /** Services whose replicas all run on one node, although another node has room. They do not affect `healthy`. */
   readonly placement: readonly Problem[];
+  /** One line for each signing key that others know. They do not affect `healthy`. */
+  readonly sampleKeys: readonly string[];
   readonly raft?: Raft;
   /** ISO time of the last backup of the swarm's state. */
   readonly backup?: string;
@@ -121,6 +123,7 @@ export function buildReport(
     anonymous: swarm?.anonymous?.volumes ?? [],
     files: swarm?.files ?? { warnings: [], unchecked: [] },
     placement: swarm?.placement ?? [],
+    sampleKeys: cluster.sampleKeys ?? [],
     ...(swarm
       ? {
           releases: swarm.releases,
@@ -209,7 +212,7 @@ function nodeStatus(
 
 /** Formats the report as text: a summary, tables of the nodes and the services, and each problem with its fix. */
 export function formatReport(report: StatusReport, now = new Date()): string {
-  const { nodes, findings, files, placement } = report;
+  const { nodes, findings, files, placement, sampleKeys } = report;
   const engines = [...new Set(nodes.flatMap(({ engine }) => engine ?? []))].sort();
   const runtimes = new Set(nodes.flatMap(({ containerd }) => (containerd ? [containerd] : [])));
   const rows = nodes.map(node => [
@@ -224,7 +227,7 @@ export function formatReport(report: StatusReport, now = new Date()): string {
   ]);
 
   const notes = reachabilityProblems(report).filter(({ mayBeMeant }) => mayBeMeant);
-  const hasWarnings = notes.length + files.warnings.length + placement.length > 0;
+  const hasWarnings = notes.length + files.warnings.length + placement.length + sampleKeys.length > 0;
   const nothingIsWrong = `Nothing ${hasWarnings ? "else " : ""}is wrong`;
   const head = ["NODE", "ROLE", "STATE", "AVAILABILITY", "ENGINE", "DISK", "MEMORY", "CERTIFICATE"];
   return [
@@ -253,6 +256,7 @@ export function formatReport(report: StatusReport, now = new Date()): string {
       : []),
     ...[...report.unchecked, ...files.unchecked].flatMap(line => [`Note: ${line}.`, ""]),
     ...report.notes.flatMap(({ what, todo }) => [`Note: ${what}. ${todo}.`, ""]),
+    ...sampleKeys.flatMap(line => [`Warning: ${line}.`, ""]),
     ...(files.warnings.length > 0
       ? ["Warning: files can be lost.", ...files.warnings.map(paragraphOf), ""]
       : []),

@@ -51,7 +51,7 @@ export function killedProcessProblems({ services, tasks }: SwarmView, { hosts }:
   });
 }
 
-/** Reads the cluster from a Pulumi stack, and adds the names of the Docker stacks that are deployed to it. */
+/** Reads the cluster from a Pulumi stack, and adds the Docker stacks that are deployed to it. */
 export function clusterWithStacks(stack: Stack): Cluster {
   const cluster = clusterOf(stack);
   const component = componentOf(cluster, stack.state);
@@ -59,7 +59,13 @@ export function clusterWithStacks(stack: Stack): Cluster {
   const clusterResources = stack.state.filter(
     ({ deletedWith }) => component && deletedWith === component.urn,
   );
-  return { ...cluster, stacks: stacksIn(new LastState(byUrn(clusterResources))).map(({ name }) => name) };
+  const stacks = stacksIn(new LastState(byUrn(clusterResources)));
+
+  const outputs = new LastState(byUrn(stack.state)).byName<{ sampleKeys: string[] }>("SwarmStack");
+  const sampleKeys = stacks.flatMap(({ name, namePrefix }) =>
+    (outputs.get(namePrefix)?.sampleKeys ?? []).map(warning => `stack ${name}: ${warning}`),
+  );
+  return { ...cluster, stacks: stacks.map(({ name }) => name), sampleKeys };
 }
 
 /** Finds the stacks that Pulumi's state has and the swarm lacks. */

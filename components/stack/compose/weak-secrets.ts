@@ -22,6 +22,13 @@ const saysSample = (value: string): boolean =>
 export const isKnownToOthers = (value: string, publicText = ""): boolean =>
   !NO_SECRET.test(value) && (saysSample(value) || publicText.includes(value));
 
+/**
+ * Returns how many random bytes, in hex, replace a key. Some applications accept only a key of exactly 32 characters, as
+ * Laravel does.
+ */
+export const keyBytesFor = (name: string, old = ""): number =>
+  name === "APP_KEY" || old.length === 32 ? 16 : 32;
+
 /** Returns a folder's sample env files, such as `.env.example`. */
 export const samplesIn = (folder: string): string[] =>
   (unlessUnreadable(() => readdirSync(folder)) ?? [])

@@ -3,19 +3,19 @@ import { randomBytes } from "node:crypto";
 import * as path from "node:path";
 
 import { isCommitted } from "../../../../components/common/git";
-import { isKnownToOthers, NO_SECRET, samplesIn } from "../../../../components/stack/compose/weak-secrets";
+import {
+  isKnownToOthers,
+  keyBytesFor,
+  NO_SECRET,
+  samplesIn,
+} from "../../../../components/stack/compose/weak-secrets";
 import type { Draft } from "../draft/draft";
 import { envFilesOf } from "../draft/env-files";
 import { textOf } from "../local-files";
 
 export const randomSecret = (bytes = 32): string => randomBytes(bytes).toString("hex");
 
-/**
- * Returns a random key for a variable. Some applications accept only a key of exactly 32 characters, as
- * Laravel does.
- */
-export const randomKeyFor = (name: string, old = ""): string =>
-  randomSecret(name === "APP_KEY" || old.length === 32 ? 16 : 32);
+export const randomKeyFor = (name: string, old?: string): string => randomSecret(keyBytesFor(name, old));
 
 const MIN_LENGTH = 12;
 
