@@ -19,6 +19,7 @@ from data.former import record_safe_removal, refuse_unchecked
 from data.inventory import take_inventory
 from data.leaving import data_in_the_way, data_on_own_host, tied_services, volumes_of_global_services
 from data.pins import pin_services, start_anew
+from drain.leaving_files import files_in_the_way
 from drain.prepare import prepare_drain
 from drain.tasks import are_starting, left_worse_off, running_counts, runs_nothing
 from images.sync import images_in_the_way
@@ -51,6 +52,8 @@ def main(
     # An earlier run may have been cut after it drained the node.
     kept = json.loads(labels_of(seen["Spec"]).get(LEAVING_LABEL, "{}"))
     kept.setdefault("availability", seen["Spec"]["Availability"])
+    if reason := files_in_the_way(node, node_id, leaves_first == "true"):
+        stay(node, node_id, kept, reason)
     # Tasks of other leaving nodes must not move here.
     if kept["availability"] == "active":
         hold(node, node_id, "pause", kept)

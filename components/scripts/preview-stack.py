@@ -1,5 +1,5 @@
-"""Prints the notes and warnings that a preview shows for a deployment, as JSON. It takes the input of
-deploy-stack.py, also from a later version, and changes nothing in the stack."""
+"""Prints the notes, warnings and refusals that a preview shows for a deployment, as JSON. It takes the input
+of deploy-stack.py, also from a later version, and changes nothing in the stack."""
 
 import json
 import sys
@@ -12,8 +12,9 @@ from typing import Optional
 from client.containers import running_containers
 from client.inspect import local_node_id
 from data.inventory import take_inventory
+from deploy.apply.recovery import is_being_recovered
 from deploy.console import Console
-from deploy.inspect.losses import find_losses, replaced_services, shrinking_services
+from deploy.inspect.losses import find_losses
 from deploy.inspect.swarm import inspect_for_plan
 from deploy.model.facts import Facts, ImageConfig
 from deploy.model.request import Request
@@ -34,13 +35,17 @@ from release.attempt import AttemptStore
 from release.history import read_releases
 from release.record import ReleaseRecord
 from shared.service_labels import IMAGE_CHECK_LABEL, NO_SHELL_LABEL
+from shared.swarm import noted_generation
 
 # For a task to start on another node, and again for its work. The preview waits ten seconds for this script.
 NODE_SECONDS = 3
 
 
-def planned_messages(who: str, request: Request) -> dict[str, list[str]]:
-    """Plans a deployment without applying it, and returns its `notes` and `warnings`."""
+def planned_messages(who: str, request: Request, generation: int) -> dict[str, list[str]]:
+    """Plans a deployment without applying it, and returns its `notes`, `warnings` and `refusals`.
+
+    generation: the value of `swarm.generation` that the update will apply."""
+    is_recovery = generation > max(0, noted_generation()) or is_being_recovered(who, request.name)
     swarm = inspect_for_plan(who, take_inventory(who, request.name).swarm, request)
     # The newest release is the release that is running.
     live_release = next(reversed(read_releases(who, request.name)), None)
@@ -53,8 +58,7 @@ def planned_messages(who: str, request: Request) -> dict[str, list[str]]:
     # Both calls may wait for a node, so they share their time.
     with ThreadPoolExecutor() as pool:
         ports = pool.submit(read_open_ports, swarm, services_named_by_open_ports(request, plan, swarm))
-        changed = [*replaced_services(plan), *shrinking_services(swarm, plan)]
-        losses = find_losses(swarm, plan, changed, NODE_SECONDS, start_seconds=NODE_SECONDS)
+        losses = find_losses(swarm, plan, may_refuse=not is_recovery, is_quick=True)
     services = {
         name: replace(service, open_ports=ports.result().get(name, ()))
         for name, service in plan.services.items()
@@ -73,6 +77,7 @@ def planned_messages(who: str, request: Request) -> dict[str, list[str]]:
             *(warning.text for warning in outage_warnings(request, plan, swarm, uncertain, losses.services)),
             *losses.warnings(uncertain),
         ],
+        "refusals": losses.refusals(request, uncertain),
     }
 
 
@@ -128,11 +133,11 @@ def with_assumed_checks(request: Request, swarm: Swarm, plan: Plan) -> Plan:
 
 def main() -> None:
     """Reads a deployment request from stdin, ignoring unknown fields, and prints its messages as JSON with
-    secrets masked. The first command-line argument is the stack's name."""
+    secrets masked. The arguments are the stack's name and, optionally, `swarm.generation`."""
     given = {**json.load(sys.stdin), "name": sys.argv[1]}
     request = Request(**{field.name: given[field.name] for field in fields(Request) if field.name in given})
     console = Console(request)
-    messages = planned_messages(console.who, request)
+    messages = planned_messages(console.who, request, int(sys.argv[2]) if sys.argv[2:] else 0)
     print(json.dumps({kind: [console.mask(text) for text in texts] for kind, texts in messages.items()}))
 
 

@@ -1,8 +1,9 @@
 # shellcheck shell=bash
-# Removes a stack, and waits until it is gone. It comes on stdin, and needs no other file.
-# Arguments: the stack, seconds to wait, keep-volumes or remove-volumes, the URN that owns the services.
+# Removes a stack, and waits until it is gone. It comes on stdin, and also works on a manager that has no other script.
+# Arguments: the stack, seconds to wait, keep-volumes or remove-volumes, the URN that owns the services, and refuse or warn
+# for files outside volumes that cannot be saved.
 set -euo pipefail
-STACK=$1 LIMIT=$2 VOLUMES=$3 OWNER=$4
+STACK=$1 LIMIT=$2 VOLUMES=$3 OWNER=$4 UNSAVED_FILES=${5:-warn}
 OF_STACK=label=com.docker.stack.namespace=$STACK
 
 fail() {
@@ -64,6 +65,22 @@ refuse_protected_volumes() {
   # The check takes none of the removal's time.
   SECONDS=0
 }
+# Archives the containers' files outside volumes, unless the stack's data may be deleted. A replaced manager lacks the
+# stack's folder, but has the cluster's scripts, which may still be packed. See swarm/commands/script-archive.ts.
+save_files() {
+  local folder
+  [[ $VOLUMES == keep-volumes || $(swarm_label digitalocean-swarm.data.protected) == true ]] || return 0
+  for folder in "swarm-stacks/$STACK" swarm-steps/*; do
+    [[ $folder != swarm-steps/* || ! -e $folder/scripts.tar ]] ||
+      (cd "$folder" && flock -w 60 . sh -c '[ ! -e scripts.tar ] || tar -xmf scripts.tar && rm -f scripts.tar') || continue
+    [[ -e $folder/save-stack-files.py ]] || continue
+    python3 -ES "$folder/save-stack-files.py" "$STACK" "$OWNER" "$UNSAVED_FILES" || [[ $UNSAVED_FILES == warn ]] || exit 1
+    # The archives take none of the removal's time.
+    SECONDS=0
+    return
+  done
+  echo "stack $STACK: warning: files outside volumes were not checked, because the manager's scripts are from an earlier version" >&2
+}
 remove_volumes() {
   on_nodes "${STACK}_remove-volumes" "docker volume ls --quiet --filter $OF_STACK | xargs -r docker volume rm && docker volume ls --quiet | sed s/^/kept:/" ||
     fail "not all nodes removed the stack's volumes; see 'docker service ps --no-trunc ${STACK}_remove-volumes'"
@@ -115,6 +132,7 @@ main() {
   [[ ! -d swarm-stacks/$STACK ]] || flock --timeout "$LIMIT" "swarm-stacks/$STACK" true ||
     fail "another deployment of this stack has not ended; try again later"
   [[ $VOLUMES == keep-volumes ]] || refuse_protected_volumes
+  save_files
   list service ls --filter "label=digitalocean-swarm.owner=$OWNER" | xargs -r docker service rm
   others=$(list service ls)
   if [[ $others ]]; then

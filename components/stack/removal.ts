@@ -10,6 +10,9 @@ import { mayBeCluster } from "../ssh/access";
 import { SCRIPTS } from "../swarm/commands/script-copy";
 import { dockerPrefix, type StackContext } from "./context";
 
+/** The time limit for saving a stack's files outside volumes. See scripts/files/archives.py. */
+const SAVE_SECONDS = 3720;
+
 /** A Node.js script that prints $ADVICE and fails if it cannot open a TCP connection to $HOST:$PORT. */
 const PROBE = `const { HOST, PORT, ADVICE } = process.env;
 const fail = () => { console.error(ADVICE); process.exit(1); };
@@ -29,13 +32,16 @@ net.connect(PORT, HOST, () => process.exit(0)).on("error", fail).setTimeout(1500
 export function removal(context: StackContext): pulumi.Resource {
   const { resourceName, name, args, parent, cluster, connection, seconds } = context;
   const volumes = args.removeVolumes ? "remove-volumes" : "keep-volumes";
+  // `pulumi destroy` runs the script only if the cluster is in another program, and must not fail for an archive.
+  const unsavedFiles = cluster ? "refuse" : "warn";
+  const limit = seconds + SAVE_SECONDS + 60;
   const remove = new remote.Command(
     `${resourceName}-stack-remove-${name}`,
     {
       connection,
       delete: context.owner.apply(
         owner =>
-          `${dockerPrefix(context)}timeout ${seconds + 60} bash -s ${name} ${seconds} ${volumes} ${quote(owner)}`,
+          `${dockerPrefix(context)}timeout ${limit} bash -s ${name} ${seconds} ${volumes} ${quote(owner)} ${unsavedFiles}`,
       ),
       stdin: readFileSync(path.join(SCRIPTS, "remove-stack.sh"), "utf8"),
       logging: remote.Logging.Stderr,

@@ -8,10 +8,11 @@ const VARIABLES = { CLUSTER: "the-cluster", GENERATION: 0, NODE_ID: "gone", DRAI
 const MANAGER: NodeState = { Role: "manager", Reachability: "reachable" };
 const DRAINED = ["update gone Availability=pause Labels", "locked update gone Availability=drain Labels"];
 const LEFT = { code: 0, stdout: "", stderr: "web-0: left the swarm\n" };
+const withoutFiles = ({ engine }: FakeHost) => engine.asks.answers.set("gone", () => ({}));
 
 describe("a node that leaves", () => {
   test.each([
-    [/^GET \/services/, "could not be drained: the swarm does not answer"],
+    [/^GET \/services/, "this manager sees no leader"],
     [/^GET \/nodes\/gone/, "this host (the-host) sees no leader"],
   ])("waits if the swarm does not respond to %s, and says so when it gives up", async (asked, why) => {
     const host = new FakeHost().manager().node("gone");
@@ -40,6 +41,7 @@ describe("a node that leaves", () => {
     const host = new FakeHost().manager().node("gone");
     host.engine.specs.add("web");
     host.engine.specs.hangs = true;
+    withoutFiles(host);
     expect(await host.run("leave", { ...VARIABLES, DRAIN_SECONDS: 1 })).toMatchObject({
       code: 0,
       stderr:
@@ -63,6 +65,7 @@ describe("a node that leaves", () => {
     engine.when(/^GET \/services/, times => {
       if (times === 12) engine.specs.setState("web", "running");
     });
+    withoutFiles(host);
     expect(await host.run("leave", VARIABLES)).toEqual(LEFT);
     expect(engine.specs.placesOf("web")).toEqual(["other"]);
   });

@@ -1,6 +1,7 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, unlinkSync } from "node:fs";
 import * as path from "node:path";
 
+import { PLACE } from "../../components/swarm/commands/script-copy";
 import { FakeHost, SCRIPTS } from "./helpers/fake-host";
 
 const hex = (name: string) => `digitalocean-swarm.data.hex.${Buffer.from(name).toString("hex")}`;
@@ -26,6 +27,25 @@ esac`;
 const SERVICE = "remove service shop_web";
 const ALL = [SERVICE, "remove secret one", "remove config one", "remove network one"];
 const PROTECTED = { protected: "true", listed: "shop_rows\nshop_rows2\n:end\n" };
+const SAVER = "swarm-stacks/shop/save-stack-files.py";
+
+async function remove(volumes: string, files: Record<string, string>, unsavedFiles = "refuse") {
+  const host = new FakeHost().write("bin/docker", DOCKER).write("bin/true", "#!/bin/bash");
+  // The folder is a link to the real scripts.
+  unlinkSync(host.path(PLACE));
+  const objects = {
+    "service/shop_web": "me",
+    "secret/one": "",
+    "config/one": "",
+    "network/one": "",
+    ...files,
+  };
+  for (const [file, text] of Object.entries(objects)) host.write(file, text);
+
+  const script = readFileSync(path.join(SCRIPTS, "remove-stack.sh"), "utf8");
+  const args = ["-s", "shop", "20", `${volumes}-volumes`, "me", unsavedFiles];
+  return { host, ...(await host.bash(args, script, { BASH_ENV: host.path("clock.sh") })) };
+}
 
 test.each<[string, string, Record<string, string>, string[], RegExp]>([
   ["all of a stack goes, and its volumes stay", "keep", {}, ALL, /^$/],
@@ -114,19 +134,43 @@ test.each<[string, string, Record<string, string>, string[], RegExp]>([
     /keeps .* the services that this resource did not deploy/,
   ],
 ])("%s", async (_, volumes, files, changes, said) => {
-  const host = new FakeHost().write("bin/docker", DOCKER);
-  const objects = {
-    "service/shop_web": "me",
-    "secret/one": "",
-    "config/one": "",
-    "network/one": "",
-    ...files,
-  };
-  for (const [file, text] of Object.entries(objects)) host.write(file, text);
-  const script = readFileSync(path.join(SCRIPTS, "remove-stack.sh"), "utf8");
-  const { code, stderr } = await host.bash(["-s", "shop", "20", `${volumes}-volumes`, "me"], script, {
-    BASH_ENV: host.path("clock.sh"),
-  });
+  const { host, code, stderr } = await remove(volumes, { [SAVER]: "", ...files });
   expect([code, stderr]).toEqual([/error|could not/.test(said.source) ? 1 : 0, expect.stringMatching(said)]);
   expect(host.read("changes").trim().split("\n")).toEqual(changes);
+});
+
+describe("files outside volumes", () => {
+  const SAVES = 'import sys; print("save", *sys.argv[1:], file=open("changes", "a"))';
+  const FAILS = `${SAVES}; sys.exit(1)`;
+
+  test.each<[string, string, Record<string, string>, string, string[]]>([
+    ["are saved first", "keep", { [SAVER]: SAVES }, "refuse", ["save shop me refuse", ...ALL]],
+    [
+      "are saved by the cluster's scripts on a new manager",
+      "keep",
+      { "swarm-steps/0000001/leave.py": "", "swarm-steps/0000002/save-stack-files.py": SAVES },
+      "refuse",
+      ["save shop me refuse", ...ALL],
+    ],
+    ["that cannot be saved keep the stack", "keep", { [SAVER]: FAILS }, "refuse", ["save shop me refuse"]],
+    ["never stop what may be a destroy", "keep", { [SAVER]: FAILS }, "warn", ["save shop me warn", ...ALL]],
+  ])("%s", async (_, volumes, files, mode, changes) => {
+    const { host, code } = await remove(volumes, files, mode);
+    expect(host.read("changes").trim().split("\n")).toEqual(changes);
+    expect(code).toBe(changes.includes(SERVICE) ? 0 : 1);
+  });
+
+  test("go with the volumes, unless the cluster is protected", async () => {
+    const isSaved = async (files: Record<string, string>) =>
+      (await remove("remove", { [SAVER]: SAVES, ...files })).host.read("changes").includes("save shop");
+    expect([await isSaved({}), await isSaved({ ...PROTECTED, listed: ":end" })]).toEqual([false, true]);
+  });
+
+  test("are unchecked on a manager with earlier scripts", async () => {
+    const { code, stderr } = await remove("keep", {}, "refuse");
+    expect([code, stderr]).toEqual([
+      0,
+      expect.stringContaining("warning: files outside volumes were not checked"),
+    ]);
+  });
 });

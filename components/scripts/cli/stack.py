@@ -80,7 +80,7 @@ class LiveStack:
         services = self.swarm.services_of(self.request.name).values()
         if not any(EXTRA_REPLICA_LABEL in service.spec.labels for service in services):
             return self
-        remove_extra_replicas(self.console, self.swarm)
+        remove_extra_replicas(self.console, self.swarm, is_quick=True)
         return inspect_stack(self.request.name, defaults)
 
     def run(self, lock: DeploymentLock, plan: Plan, images: Mapping[str, ImageConfig]) -> Outcome:

@@ -12,19 +12,12 @@ from client.inspect import inspect_swarm, local_node_id
 from files.advice import unchecked, warnings_of
 from files.kinds import Kind
 from files.scan import Scan, scan, scans_of
-from files.scan_targets import ScanTarget, scan_targets_of
+from files.scan_targets import ScanTarget, all_scan_targets
 from model.mounts import ANONYMOUS
 from model.swarm import Swarm
 from nodes import NodeError
 from nodes.messages import result_in
 from shared.engine import Json
-from shared.service_labels import CALLER_LABEL
-
-
-def all_scan_targets(swarm: Swarm) -> list[ScanTarget]:
-    """Returns the containers of all services, except the temporary services that call a node."""
-    services = (service for service in swarm.services.values() if CALLER_LABEL not in service.spec.labels)
-    return scan_targets_of(swarm, services)
 
 
 def scan_targets_on(node_id: str, targets: Sequence[ScanTarget]) -> list[ScanTarget]:

@@ -112,10 +112,10 @@ def guard_earlier_versions() -> None:
     with links to the current version. Pulumi may still run an older version, because it removes a node with
     the command line that an earlier `up` stored."""
     here = Path.cwd()
-    # Each version's folder is named with seven hexadecimal digits. Versions with former.py have the checks.
+    # Each version's folder is named with seven hexadecimal digits. The newest check is that of files.
     for folder in here.parent.glob("[0-9a-f]" * 7):
         script = folder / "leave.py"
-        if folder == here or (folder / "data" / "former.py").exists():
+        if folder == here or (folder / "drain" / "leaving_files.py").exists():
             continue
         # Delete a scripts.tar that was never unpacked, because unpacking it later would overwrite the link.
         (folder / "scripts.tar").unlink(missing_ok=True)

@@ -14,7 +14,7 @@ from deploy.apply.client import StackClient
 from deploy.apply.extra_replica import remove_extra_replicas
 from deploy.apply.jobs import store_job_logins
 from deploy.apply.locks import DeploymentLock, SwarmLock
-from deploy.apply.recovery import track_mounts
+from deploy.apply.recovery import record_recovery, track_mounts
 from deploy.apply.shadowed import resume_copies
 from deploy.console import Console
 from deploy.deployment import Deployment
@@ -76,6 +76,8 @@ def deploy(client: StackClient) -> None:
 
     deployment = run_plan(client, lock, prepared)
     record_deployment(console.who, request.name)
+    if initial_facts.is_recovery:
+        record_recovery(console.who, request.name)
     stored = images_in(service.spec.template.image for service in deployment.monitor.services.values())
     if warning := await_second_copy(console.who, stored):
         console.warn(warning)
@@ -95,7 +97,7 @@ def run_plan(client: StackClient, lock: DeploymentLock, prepared: Prepared) -> D
     """Runs the plan, while the alerts expect the stack's services to change. Exits the script with an error
     if the deployment fails."""
     request = client.request
-    swarm, facts, plan, images = prepared
+    swarm, facts, plan, images, _ = prepared
     plan = store_job_logins(client, plan, swarm.created_at)
 
     # The services may take that long, and then their URLs.

@@ -8,7 +8,6 @@ from deploy.apply.client import StackClient
 from deploy.apply.report import output_of, routes_output
 from deploy.deployment import Deployment
 from deploy.inspect.anonymous_volumes import new_volume_warnings, specs_to_check
-from deploy.inspect.losses import find_losses, replaced_services
 from deploy.plan.operations import Action, Plan
 from deploy.plan.outages import outage_warnings
 from deploy.plan.pre_start import unawaited_hook_notes
@@ -34,7 +33,7 @@ def new_volumes_without_backup(plan: Plan) -> list[str]:
 def print_plan(client: StackClient, prepared: Prepared) -> None:
     """Prints the plan, with its notes and warnings."""
     console = client.console
-    swarm, facts, plan, images = prepared
+    swarm, facts, plan, images, losses = prepared
     for line in summarize(plan, swarm):
         console.say(f"plan: {line}")
 
@@ -61,8 +60,7 @@ def print_plan(client: StackClient, prepared: Prepared) -> None:
             f" ({facts.lookups[tag].error})"
         )
 
-    # Nothing has changed yet. The check after the deployment says where a search was incomplete.
-    losses = find_losses(swarm, plan, replaced_services(plan))
+    # The check after the deployment says where a search for files was incomplete.
     outages = outage_warnings(client.request, plan, swarm, with_files=losses.services)
     for text in (*(warning.text for warning in (*plan.warnings, *outages)), *losses.warnings()):
         console.warn(text)

@@ -15,11 +15,12 @@ from deploy.apply.data_labels import pin_running_services, save_data_labels
 from deploy.apply.jobs import job_refusals
 from deploy.apply.locks import DeploymentLock, SwarmLock, claim, claims_of_others, placement_lock
 from deploy.apply.readiness import add_readiness_checks
-from deploy.apply.recovery import find_templated
+from deploy.apply.recovery import find_templated, is_being_recovered
 from deploy.deployment import specs_of
 from deploy.inspect.anonymous_volumes import specs_to_check
 from deploy.inspect.backups import with_bucket_facts
 from deploy.inspect.images import look_up_tags, read_images, with_images_of_nodes
+from deploy.inspect.losses import Losses, affected_in_other_stacks, find_losses
 from deploy.inspect.shadowed import read_shadowed_files
 from deploy.inspect.silent_registries import silent_registry_refusals
 from deploy.inspect.swarm import inspect_for_plan
@@ -45,6 +46,7 @@ class Prepared(NamedTuple):
     facts: Facts
     plan: Plan
     images: Mapping[str, ImageConfig]
+    losses: Losses
 
 
 class Planned(NamedTuple):
@@ -54,6 +56,7 @@ class Planned(NamedTuple):
     swarm: Swarm
     facts: Facts
     plan: Plan
+    losses: Losses
 
 
 def prepare(client: StackClient, lock: DeploymentLock, swarm_lock: SwarmLock, initial: Facts) -> Prepared:
@@ -64,7 +67,7 @@ def prepare(client: StackClient, lock: DeploymentLock, swarm_lock: SwarmLock, in
     stack = client.request.name
     fallback = list((lock.inherited or {}).values())
     with placement_lock(client.console, client.request.seconds):
-        inventory, swarm, facts, plan = inspect_and_plan(client, initial, fallback)
+        inventory, swarm, facts, plan, losses = inspect_and_plan(client, initial, fallback)
         if not plan.alias_removals:
             reserve(client.who, stack, inventory, swarm, plan)
 
@@ -72,13 +75,13 @@ def prepare(client: StackClient, lock: DeploymentLock, swarm_lock: SwarmLock, in
     # change during the wait for that lock, and the removal changes it again.
     if plan.alias_removals:
         with swarm_lock.alone():
-            _, swarm, _, plan = inspect_and_plan(client, initial, fallback)
+            _, swarm, _, plan, _ = inspect_and_plan(client, initial, fallback)
             remove_aliases(client, swarm, plan.alias_removals)
-            inventory, swarm, facts, plan = inspect_and_plan(client, initial, fallback)
+            inventory, swarm, facts, plan, losses = inspect_and_plan(client, initial, fallback)
             reserve(client.who, stack, inventory, swarm, plan)
 
     images = read_planned_images(client.request, swarm, plan)
-    return Prepared(swarm, facts, complete_plan(client, lock, swarm, plan, images), images)
+    return Prepared(swarm, facts, complete_plan(client, lock, swarm, plan, images), images, losses)
 
 
 def read_initial_facts(
@@ -89,6 +92,7 @@ def read_initial_facts(
     request = client.request
     return Facts(
         before_recovery=before_recovery,
+        is_recovery=is_being_recovered(client.who, request.name),
         lookups=look_up_tags(tags_to_look_up(request, running), request.registries),
         listening=observe_and_save_listening(client.who, running.values()),
         open_ports=open_ports_of(running.values()),
@@ -117,10 +121,19 @@ def inspect_and_plan(client: StackClient, initial: Facts, fallback: Sequence[Ser
     if plan.waits_for_data and has_alerts():
         expect_stack(who, swarm, request.name)
     refusals = [*plan.refusals, *job_refusals(plan)]
-    if refusals := refusals or silent_registry_refusals(request, swarm, plan, facts.lookups):
+    refuse(client, refusals or silent_registry_refusals(request, swarm, plan, facts.lookups))
+
+    others = affected_in_other_stacks(who, request, swarm, plan)
+    losses = find_losses(swarm, plan, may_refuse=not facts.is_recovery, is_quick=False, others=others)
+    refuse(client, losses.refusals(request))
+    return Planned(inventory, swarm, facts, plan, losses)
+
+
+def refuse(client: StackClient, refusals: Sequence[str]) -> None:
+    """Exits the script with an error if there are any refusals."""
+    if refusals:
         reasons = "".join(f"\n  - {refusal}" for refusal in refusals)
         client.console.fail(f"the swarm cannot run this stack, and nothing was changed:{reasons}")
-    return Planned(inventory, swarm, facts, plan)
 
 
 def with_current_facts(client: StackClient, swarm: Swarm, initial: Facts) -> Facts:

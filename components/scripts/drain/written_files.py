@@ -4,7 +4,7 @@ save-files.py repeats that once the containers have stopped."""
 from functools import partial
 
 from client.inspect import inspect_swarm
-from files.archives import ARCHIVE_SECONDS, ARCHIVES
+from files.archives import ARCHIVES, SAVE_SECONDS
 from files.node_update import refusals, save_before_drain
 from files.scan import scans_of
 from files.scan_targets import scan_targets_of
@@ -24,7 +24,7 @@ def save_files_on(who: str, node_id: str) -> list[str]:
         return []
 
     try:
-        result = call_on_node(node_id, partial(save_before_drain, targets), ARCHIVE_SECONDS)
+        result = call_on_node(node_id, partial(save_before_drain, targets), SAVE_SECONDS)
     except NodeError as error:
         # save-files.py comes over SSH, so it also reaches a node that starts no task.
         say(who, f"note: this node's files outside volumes cannot be checked before the drain: {error}")

@@ -9,6 +9,9 @@ from nodes import NodeError, NodeUnavailableError
 from nodes.call import SECONDS, call_on_nodes
 from nodes.task import START_SECONDS
 
+# How long a preview or a rollback waits for a task to start on another node.
+QUICK_START_SECONDS = 3
+
 Search = Callable[[Sequence[ScanTarget]], list[Scan]]
 
 

@@ -45,7 +45,7 @@ def warnings_of(scans: Sequence[Scan]) -> Iterator[FileWarning]:
         description, fix = (
             running_container_warning(target, finding)
             if target.is_live
-            else stopped_container_warning(targets, finding)
+            else stopped_container_warning(occurrences)
         )
         if not target.is_in_stack:
             fix = how_to_keep_without_stack(targets, finding)
@@ -66,9 +66,7 @@ def describe(finding: FileFinding) -> str:
 
 def running_container_warning(target: ScanTarget, finding: FileFinding) -> tuple[str, str]:
     """Returns the problem and the fix for files of a running container that no named volume protects."""
-    # A deployment copies a database to another folder, but no other files.
-    is_copied = not finding.must_move or (finding.kind is Kind.DATABASE and not finding.is_merged)
-    save = "" if is_copied else f". To save the current files, run {download(target, finding.folder)}"
+    save = "" if finding.can_be_copied else f". {how_to_save([target], finding.folder)}"
     return (
         f"{target.service} has {describe(finding)} that no named volume protects. Each"
         " release, restart or crash starts without these files",
@@ -76,8 +74,12 @@ def running_container_warning(target: ScanTarget, finding: FileFinding) -> tuple
     )
 
 
+def how_to_save(targets: Iterable[ScanTarget], folder: str) -> str:
+    return f"To save the current files, run {' and '.join(download(target, folder) for target in targets)}"
+
+
 def how_to_ignore(finding: FileFinding) -> str:
-    """Returns advice on how to silence the warning about these files with a label."""
+    """Returns advice on how to give up these files with a label."""
     if finding.is_merged:
         return how_to_ignore_path(finding.place, f"no file that is written in {finding.folder} matters")
     return how_to_ignore_path(finding.place)
@@ -151,10 +153,21 @@ def add_mount(key: str, folder: str, is_anonymous: bool = False) -> str:
     return f"add `- {volume}:{folder}` to the `volumes` of {key} and `{volume}:` to the top-level `volumes`"
 
 
-def stopped_container_warning(targets: Sequence[ScanTarget], finding: FileFinding) -> tuple[str, str]:
+def stopped_container_warning(occurrences: Sequence[tuple[ScanTarget, FileFinding]]) -> tuple[str, str]:
     """Returns the problem and the fix for files that remain only in stopped containers, given newest
     first."""
-    newest = targets[0]
+    newest, finding = occurrences[0]
+    targets = list({target.container: target for target, _ in occurrences}.values())
+    what = (
+        f"a stopped container of {newest.service} has {describe(finding)} that the next container did not get"
+    )
+    if all(found.archive for _, found in occurrences):
+        archives = dict.fromkeys(download_archive(target, found.archive) for target, found in occurrences)
+        return (
+            f"{what}. A copy stays on the node until you delete that copy",
+            f"To download the copy, run {' and '.join(archives)}. {how_to_put_back(targets, finding)}",
+        )
+
     limits = [target.tasks_left for target in targets if target.tasks_left is not None]
     when = "when Docker restarts, the node reboots, you prune containers, or you remove the service"
     if limits:
@@ -163,8 +176,7 @@ def stopped_container_warning(targets: Sequence[ScanTarget], finding: FileFindin
 
     downloads = " and ".join(download(target, finding.folder) for target in targets)
     return (
-        f"a stopped container of {newest.service} has {describe(finding)} that the"
-        f" next container did not get. The files are deleted {when}",
+        f"{what}. The files are deleted {when}",
         f"To save the files, run {downloads}. {how_to_put_back(targets, finding)}",
     )
 
@@ -178,10 +190,7 @@ def how_to_put_back(targets: Sequence[ScanTarget], finding: FileFinding) -> str:
     target = targets[0]
     folder = finding.folder
     is_anonymous = finding.kind is Kind.ANONYMOUS
-    # A mount further up does not replace an anonymous volume.
-    is_mounted = any(
-        path == folder if is_anonymous else contains_path(path, folder) for path in target.mounted
-    )
+    is_mounted = has_mount_for(target, finding)
     ignore = how_to_ignore(finding)
     if finding.must_move:
         return f"{how_to_keep(target, finding)}. docs/files.md shows how to put saved files back. {ignore}"
@@ -207,6 +216,19 @@ def how_to_put_back(targets: Sequence[ScanTarget], finding: FileFinding) -> str:
         f"To restore the files, overwriting files of the same name, {first}run `digitalocean-swarm"
         f" {unpack} <{archive_name(target, folder)}`{' for each archive' * has_others}. {ignore}"
     )
+
+
+def has_mount_for(target: ScanTarget, finding: FileFinding) -> bool:
+    """Returns whether a container's service has got a mount at the place of these files. A mount further up
+    does not replace an anonymous volume."""
+    if finding.kind is Kind.ANONYMOUS:
+        return finding.folder in target.mounted
+    return any(contains_path(path, finding.folder) for path in target.mounted)
+
+
+def download_archive(target: ScanTarget, archive: str) -> str:
+    command = on_node(target.node, shlex.join(["sudo", "cat", archive]))
+    return f"`{command} {to_file(slug(posixpath.basename(archive)))}`"
 
 
 def download(target: ScanTarget, folder: str) -> str:

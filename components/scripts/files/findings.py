@@ -28,6 +28,10 @@ class FileFinding:
     has_image_files: bool = False
     # Whether the folder may contain code.
     has_program: bool = False
+    # Whether only the files' names suggest that they are data. Such a finding refuses nothing.
+    is_guess: bool = False
+    # Where the node has an archive of its folder.
+    archive: str = ""
     # Why its folder could not be saved.
     save_error: str = ""
     # How many findings were merged into this finding, and the first of their places.
@@ -47,9 +51,15 @@ class FileFinding:
         return self.has_program or (self.has_image_files and self.kind is Kind.DATABASE)
 
     @property
+    def can_be_copied(self) -> bool:
+        """Whether a deployment can copy the files into a new volume. It copies a single database to another
+        folder, but no other files."""
+        return not self.must_move or (self.kind is Kind.DATABASE and not self.is_merged)
+
+    @property
     def place(self) -> str:
-        """The path that identifies these files in the label that silences their warning. This is their
-        folder, or the file itself for a single database whose folder cannot get a volume."""
+        """The path that identifies these files in the label `ignore-files`. This is their folder, or the file
+        itself for a single database whose folder cannot get a volume."""
         is_file = self.must_move and self.kind is Kind.DATABASE and not self.is_merged
         return self.path if is_file else self.folder
 
@@ -79,12 +89,15 @@ class Grouping:
     databases: Collection[str]
     # The folders in or below which the container has written code.
     code_folders: Collection[str]
+    # The uploads that only their names make uploads.
+    guesses: Collection[str]
 
     def findings(self, uploads: Iterable[str]) -> list[FileFinding]:
         """Returns the findings for the container's databases and uploads. Databases come first, and are never
-        merged with uploads."""
+        merged with uploads. A guess never stands for a folder that has evidence."""
         databases = self.findings_of(Kind.DATABASE, sorted(self.databases), [])
-        return [*databases, *self.findings_of(Kind.UPLOAD, uploads, databases)]
+        guesses_last = sorted(uploads, key=lambda path: path in self.guesses)
+        return [*databases, *self.findings_of(Kind.UPLOAD, guesses_last, databases)]
 
     def findings_of(
         self, kind: Kind, paths: Iterable[str], earlier: Sequence[FileFinding]
@@ -96,7 +109,7 @@ class Grouping:
         findings = []
         for path in paths:
             if protected.isdisjoint(parents_of(path)):
-                finding = self.finding_for(kind, path)
+                finding = replace(self.finding_for(kind, path), is_guess=path in self.guesses)
                 findings.append(finding)
                 if not finding.must_move:
                     protected.add(finding.folder)
@@ -164,6 +177,7 @@ class Grouping:
             folder=folder,
             has_image_files=self.has_image_files(folder),
             has_program=not has_only_data,
+            is_guess=all(finding.is_guess for finding in findings),
             count=sum(finding.count for finding in findings),
             examples=tuple(examples[: MOST_FINDINGS if is_database else MOST_RELATED_UPLOADS]),
         )

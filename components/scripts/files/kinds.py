@@ -30,21 +30,42 @@ UPLOAD_HEADERS = (
     rb"OggS\0",
     rb"%PDF-",
 )
+# Programs have these formats too, or the first bytes say little, so the extension must agree.
+UPLOAD_HEADERS_BY_EXTENSION = {
+    (".docx", ".xlsx", ".pptx", ".odt", ".ods"): rb"PK\x03\x04",  # ZIP
+    (".doc", ".xls"): rb"\xd0\xcf\x11\xe0",
+    (".mp3",): rb"ID3|\xff[\xe0-\xff]",
+}
 UPLOAD_EXTENSIONS = (
-    *(".jpg", ".jpeg", ".png", ".gif", ".webp", ".mp3", ".mp4"),
-    *(".pdf", ".csv", ".doc", ".docx", ".xls", ".xlsx", ".pptx", ".odt", ".ods"),
+    *(".jpg", ".jpeg", ".png", ".gif", ".webp", ".mp4", ".pdf", ".csv"),
+    *(extension for extensions in UPLOAD_HEADERS_BY_EXTENSION for extension in extensions),
 )
 CODE_EXTENSIONS = (".css", ".js", ".mjs", ".php", ".py", ".rb")
 
 # The names of files and folders that a program can do without.
 EXPENDABLE_NAMES = (
-    r"(.*[._-])?(caches?|te?mp)",
-    r"logs?|.*\.log(\.\d+)?(\.gz)?",
-    r".*\.(pyc|pid|lock)",
-    r"__pycache__|node_modules|site-packages|\.npm|\.pki|nssdb",
+    # Caches
+    r"(.*[._-])?caches?([._-]?dir|\.(db|sqlite3?)(-wal|-shm|-journal)?)?",
     r"celerybeat-schedule.*",
+    # Logs
+    r"logs?|.*\.log([._-][\d._-]+)?(\.gz)?|(access|error)_log|nohup\.out",
+    # Temporary files, and uploads in progress
+    r"(.*[._-])?te?mp",
+    r".*\.(pid|lock|part|partial|filepart|crdownload|upload|uploading)",
+    # Compiled files and installed packages
+    r".*\.(pyc|class|o|so|beam)|__pycache__|\.next|\.nuxt|\.svelte-kit",
+    r"node_modules|(site|dist)-packages|\.?venv|\.npm|\.gradle|\.m2",
+    # The profiles of headless browsers
+    r"chromium|google-chrome|\.mozilla|\.pki|nssdb",
 )
-SYSTEM_FOLDERS = ("/dev", "/proc", "/run", "/sys", "/var/run", "/var/lib/apt", "/var/lib/rpm")
+SYSTEM_FOLDERS = (
+    *("/dev", "/proc", "/run", "/sys", "/var/run"),
+    # An entrypoint may install packages.
+    *("/var/lib/apt", "/var/lib/dnf", "/var/lib/rpm", "/usr/lib/sysimage"),
+    *("/usr/share/doc", "/usr/share/icons", "/usr/share/pixmaps"),
+    # Debian's nginx buffers requests and responses here.
+    "/var/lib/nginx",
+)
 
 DATABASE_HEADER = re.compile(b"|".join(DATABASE_HEADERS), re.DOTALL)
 UPLOAD_HEADER = re.compile(b"|".join(UPLOAD_HEADERS), re.DOTALL)
@@ -64,10 +85,18 @@ def is_expendable(name: str) -> bool:
     return bool(EXPENDABLE_NAME.fullmatch(name))
 
 
+def has_content_of_upload(path: str, header: bytes) -> bool:
+    """Returns whether a file's first bytes are those of a picture, a recording or a document."""
+    return bool(UPLOAD_HEADER.match(header)) or any(
+        path.lower().endswith(extensions) and re.match(pattern, header)
+        for extensions, pattern in UPLOAD_HEADERS_BY_EXTENSION.items()
+    )
+
+
 def kind_of(path: str, header: bytes) -> Optional[Kind]:
     """Guesses from its name and first bytes whether a file is a database, an upload or code."""
     if DATABASE_HEADER.match(header):
         return Kind.DATABASE
-    if UPLOAD_HEADER.match(header) or path.lower().endswith(UPLOAD_EXTENSIONS):
+    if has_content_of_upload(path, header) or path.lower().endswith(UPLOAD_EXTENSIONS):
         return Kind.UPLOAD
     return Kind.CODE if path.endswith(CODE_EXTENSIONS) else None

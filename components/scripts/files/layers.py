@@ -4,10 +4,12 @@
 and does not return a file's content.
 """
 
+import glob
 import json
 import os
 import re
 import shutil
+import stat
 import subprocess
 from collections import deque
 from collections.abc import Callable, Iterator, Sequence
@@ -69,6 +71,17 @@ class ContainerFiles:
             for path, mount in self.mounts.items()
             if mount["RW"] and ANONYMOUS.fullmatch(mount.get("Name", "")) and mount["Name"] not in named
         }
+
+    @cached_property
+    def files_being_written(self) -> set[str]:
+        """The files that a process of the container has open for writing. See proc_pid_fd(5)."""
+        paths = set()
+        for link in glob.iglob(f"{self.root}/proc/[0-9]*/fd/*") if self.pid else ():
+            # The file may have been closed meanwhile.
+            with suppress(OSError):
+                if os.lstat(link).st_mode & stat.S_IWUSR:
+                    paths.add(os.readlink(link))
+        return paths
 
     @cached_property
     def layers(self) -> Sequence[str]:

@@ -2,14 +2,16 @@
 files is based on this search.
 
 In the container's writable layer, databases and uploads count. In an anonymous volume, any file that the
-container has written counts. Unchanged files of the image never count, and neither do caches and logs.
+container has written counts, unless it was installed together with code. Unchanged files of the image never
+count, and neither do caches, logs, compiled files and uploads in progress.
 """
 
+import math
 import os
 import subprocess
 import time
 from collections import deque
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from itertools import islice, zip_longest
@@ -17,8 +19,16 @@ from posixpath import dirname
 
 from client.containers import NOT_FOUND, is_deleted
 from files import FilesError, UnsupportedStorageError
-from files.findings import FileFinding, Grouping, mountable_parents
-from files.kinds import HEADER_BYTES, JOURNALS, SYSTEM_FOLDERS, Kind, is_expendable, kind_of
+from files.findings import FileFinding, Grouping, mountable_parents, parents_of
+from files.kinds import (
+    HEADER_BYTES,
+    JOURNALS,
+    SYSTEM_FOLDERS,
+    Kind,
+    has_content_of_upload,
+    is_expendable,
+    kind_of,
+)
 from files.layers import BATCH, ContainerFiles
 from files.scan_targets import ScanTarget
 from model.mounts import contains_path
@@ -46,8 +56,13 @@ class Scan:
 
     @property
     def is_incomplete(self) -> bool:
-        """Whether files were missed that could have been checked. The container must then not be deleted."""
+        """Whether files were missed that could have been checked."""
         return bool(self.error) and self.is_checkable
+
+    @property
+    def evidence(self) -> list[FileFinding]:
+        """The findings that can refuse a change."""
+        return [finding for finding in self.findings if not finding.is_guess]
 
 
 def scan(targets: Sequence[ScanTarget], is_thorough: bool = False) -> list[Scan]:
@@ -93,10 +108,12 @@ class Scanner:
     def __init__(self, target: ScanTarget) -> None:
         self.result = Scan(target)
         self.databases: set[str] = set()
-        # By folder: the time and the path of the newest file that may be an upload.
-        self.uploads: dict[str, tuple[float, str]] = {}
+        # By folder, and by whether it is a guess: the time and the path of the newest possible upload.
+        self.uploads: dict[tuple[str, bool], tuple[float, str]] = {}
         # By folder: when code was first and last written in or below it.
         self.code: dict[str, tuple[float, float]] = {}
+        # By the path of an anonymous volume: the time and the path of the newest file that may be data.
+        self.volume_files: dict[str, tuple[float, str]] = {}
         self.steps = self.search()
 
     def search(self) -> Iterator[None]:
@@ -107,6 +124,8 @@ class Scanner:
         with self.storing_errors():
             self.files = ContainerFiles(target.container)
             self.skipped = {*SYSTEM_FOLDERS, *target.skipped, *self.files.copied()}
+            # A label or a new mount may name a link to the files.
+            self.skipped |= {self.files.resolve(path) for path in target.skipped}
             self.skipped |= {path + suffix for path in self.skipped for suffix in JOURNALS}
             self.result.anonymous_paths = sorted(self.files.anonymous_volumes)
 
@@ -136,20 +155,18 @@ class Scanner:
                 yield
                 if entry.is_file(follow_symlinks=False):
                     with suppress(FileNotFoundError):
-                        self.read(path, entry)
+                        self.read_in_layer(path, entry)
 
     def search_volume(self, folder: str) -> Iterator[None]:
-        """Searches the anonymous volume at `folder`. The first written file ends the search."""
-        if self.is_skipped(folder) or any(contains_path(path, folder) for path in self.skipped):
+        """Searches the anonymous volume at `folder`, until a written file is certain to be data."""
+        if any(map(self.is_skipped, [folder, *parents_of(folder)])):
             return
 
-        volume = self.files.mounts[folder]["Name"]
         with self.storing_errors():
             for path, entry in self.files.written(folder, self.is_skipped):
                 yield
                 with suppress(FileNotFoundError):
-                    if entry.is_file(follow_symlinks=False) and self.files.is_changed(path, entry):
-                        self.result.findings.append(FileFinding(Kind.ANONYMOUS, path, folder, volume=volume))
+                    if entry.is_file(follow_symlinks=False) and self.read_in_volume(folder, path, entry):
                         return
 
     def is_skipped(self, path: str) -> bool:
@@ -157,39 +174,75 @@ class Scanner:
             return True
         return is_expendable(path.rpartition("/")[2]) and not contains_path(path, self.files.working_dir)
 
-    def read(self, path: str, entry: "os.DirEntry[str]") -> None:
+    def read_in_layer(self, path: str, entry: "os.DirEntry[str]") -> None:
         """Classifies a written file by its name and first bytes, and adds it to `databases`, `uploads` or
-        `code`.
-
-        For each folder, `uploads` keeps the newest upload, and `code` keeps the first and last time at which
-        code was written during the container's startup. Unchanged files of the image are ignored."""
-        file = os.open(entry.path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
-        try:
-            kind = kind_of(path, os.read(file, HEADER_BYTES))
-        finally:
-            os.close(file)
+        `code`. Unchanged files of the image are ignored."""
+        header = header_of(entry)
+        kind = kind_of(path, header)
         if kind is None or not self.files.is_changed(path, entry):
             return
 
         written_at = entry.stat(follow_symlinks=False).st_ctime
         if kind is Kind.DATABASE:
             self.databases.add(path.removesuffix("-wal"))
-        elif kind is Kind.UPLOAD:
-            self.uploads[dirname(path)] = max(self.uploads.get(dirname(path), (0, "")), (written_at, path))
-        elif written_at < self.files.created_at + START_SECONDS:
-            for folder in mountable_parents(path, self.files.working_dir):
-                first, last = self.code.get(folder, (written_at, written_at))
-                self.code[folder] = (min(first, written_at), max(last, written_at))
+        elif kind is Kind.CODE:
+            self.add_code(mountable_parents(path, self.files.working_dir), written_at)
+        elif path not in self.files.files_being_written:
+            key = (dirname(path), not has_content_of_upload(path, header))
+            self.uploads[key] = max(self.uploads.get(key, (0, "")), (written_at, path))
+
+    def read_in_volume(self, folder: str, path: str, entry: "os.DirEntry[str]") -> bool:
+        """Adds a written file of the anonymous volume at `folder` to `volume_files` or `code`. Returns
+        whether the file is data, whatever else the volume has."""
+        if not self.files.is_changed(path, entry):
+            return False
+        kind = kind_of(path, header_of(entry))
+        written_at = entry.stat(follow_symlinks=False).st_ctime
+        if kind is Kind.CODE:
+            self.add_code([folder], written_at)
+            return False
+        if kind is Kind.UPLOAD and path in self.files.files_being_written:
+            return False
+
+        if kind is Kind.DATABASE or written_at > self.files.created_at + START_SECONDS + ASSET_SECONDS:
+            self.volume_files[folder] = (math.inf, path)
+            return True
+        self.volume_files[folder] = max(self.volume_files.get(folder, (0, "")), (written_at, path))
+        return False
+
+    def add_code(self, folders: Iterable[str], written_at: float) -> None:
+        """Notes that code was written in or below these folders, if the container was still starting."""
+        for folder in folders if written_at < self.files.created_at + START_SECONDS else ():
+            first, last = self.code.get(folder, (written_at, written_at))
+            self.code[folder] = (min(first, written_at), max(last, written_at))
 
     def add_collected_findings(self) -> None:
-        """Adds the databases and uploads that were collected so far to the result."""
-        uploads = [path for written_at, path in self.uploads.values() if not self.is_asset(path, written_at)]
-        if self.databases or uploads:
-            self.result.findings += Grouping(self.files, self.databases, self.code).findings(uploads)
+        """Adds the files that were collected so far to the result."""
+        self.result.findings += [
+            FileFinding(Kind.ANONYMOUS, path, folder, volume=self.files.mounts[folder]["Name"])
+            for folder, (written_at, path) in sorted(self.volume_files.items())
+            if not self.came_with_code([folder], written_at)
+        ]
 
-    def is_asset(self, path: str, written_at: float) -> bool:
-        """Returns whether a file is a static asset, because code was written near it at about the same
-        time."""
-        parents = mountable_parents(path, self.files.working_dir)
-        periods = [self.code[folder] for folder in parents if folder in self.code]
+        uploads = [
+            path
+            for written_at, path in self.uploads.values()
+            if not self.came_with_code(mountable_parents(path, self.files.working_dir), written_at)
+        ]
+        guesses = {path for (_, is_guess), (_, path) in self.uploads.items() if is_guess}
+        if self.databases or uploads:
+            self.result.findings += Grouping(self.files, self.databases, self.code, guesses).findings(uploads)
+
+    def came_with_code(self, folders: Iterable[str], written_at: float) -> bool:
+        """Returns whether code was written in one of these folders at about this time. A file of that time
+        is then a static asset, or a part of the program."""
+        periods = [self.code[folder] for folder in folders if folder in self.code]
         return any(first - ASSET_SECONDS <= written_at <= last + ASSET_SECONDS for first, last in periods)
+
+
+def header_of(entry: "os.DirEntry[str]") -> bytes:
+    file = os.open(entry.path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
+    try:
+        return os.read(file, HEADER_BYTES)
+    finally:
+        os.close(file)

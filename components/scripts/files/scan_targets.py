@@ -6,8 +6,10 @@ from typing import Optional
 
 from model.mounts import has_disposable_label
 from model.service import Lifecycle, Service, State, Task
+from model.spec import ServiceSpec
 from model.swarm import Swarm
 from model.visible_names import key_of
+from shared.service_labels import CALLER_LABEL
 
 
 @dataclass(frozen=True)
@@ -43,6 +45,19 @@ def keeps_files(service: Service) -> bool:
     return service.lifecycle is not Lifecycle.ONE_OFF and not has_disposable_label(service.spec.body)
 
 
+def mounted_paths(spec: ServiceSpec) -> list[str]:
+    return [mount.path for mount in spec.template.mounts if mount.source]
+
+
+def latest_containers_of(swarm: Swarm, services: Iterable[Service]) -> set[str]:
+    """Returns the IDs of these services' containers that no other container has replaced."""
+    return {
+        task.container_id
+        for service in services
+        for task in (*swarm.latest_containers(service), *swarm.stranded_tasks(service))
+    }
+
+
 def scan_targets_of(swarm: Swarm, services: Iterable[Service]) -> list[ScanTarget]:
     """Returns the running and stopped containers of these services, to be searched for files outside volumes.
     Each service's newest container comes first. Omits runs of jobs, tasks that are being removed, and tasks
@@ -57,7 +72,7 @@ def scan_targets_of(swarm: Swarm, services: Iterable[Service]) -> list[ScanTarge
             service.spec.ignored_paths,
             is_live=task.has_process and task.is_wanted,
             tasks_left=tasks_left(swarm, service, task),
-            mounted=[mount.path for mount in service.spec.template.mounts if mount.source],
+            mounted=mounted_paths(service.spec),
             keeps_files=keeps_files(service),
         )
         for service in services
@@ -67,6 +82,12 @@ def scan_targets_of(swarm: Swarm, services: Iterable[Service]) -> list[ScanTarge
         and task.desired_state is not State.REMOVE
         and (node := swarm.node(task.node_id))
     ]
+
+
+def all_scan_targets(swarm: Swarm) -> list[ScanTarget]:
+    """Returns the containers of all services, except the temporary services that call a node."""
+    services = (service for service in swarm.services.values() if CALLER_LABEL not in service.spec.labels)
+    return scan_targets_of(swarm, services)
 
 
 def tasks_left(swarm: Swarm, service: Service, task: Task) -> Optional[int]:

@@ -42,7 +42,7 @@ ON_HOST = f"""[ "$0" = {HOST_IMAGE} ] || docker tag "$0" {HOST_IMAGE}
 command -v python3 >/dev/null || exit {NO_PYTHON}
 timeout -s KILL "$1" python3 -ISB -c "$2" "$3" && sleep 5"""
 
-# The nodes on which no task has started in time. Calling them again would only repeat that wait.
+# The nodes on which no task has started in START_SECONDS. Calling them again would only repeat that wait.
 stalled: set[str] = set()
 packing = threading.Lock()
 
@@ -122,13 +122,14 @@ class NodeTask:
         return task
 
     def await_start(self) -> Task:
-        """Returns the task once it has started. After a timeout, later calls on this node fail at once."""
+        """Returns the task once it has started. After a long wait, later calls on this node fail at once."""
         while (waited := time.monotonic() - self.began) < self.start_seconds:
             task = self.poll()
             if task and (task.state is State.RUNNING or task.has_exited):
                 return task
             time.sleep(max(0.05, waited / 20))
-        stalled.add(self.node_id)
+        if self.start_seconds >= START_SECONDS:
+            stalled.add(self.node_id)
         raise NodeError(f"the node did not start a task within {self.start_seconds:g} s")
 
     def read(self, task: Task) -> Iterator[str]:

@@ -45,8 +45,9 @@ export async function liveRelease(
   return (await (await queries()).get(managerKeyOf(login)))?.get(stack);
 }
 
-/** What the planner says about a deployment. The scripts of an earlier version send no notes. */
-interface PlannedMessages {
+/** What the planner says about a deployment. The scripts of an earlier version send only warnings. */
+export interface PlannedMessages {
+  readonly refusals?: readonly string[];
   readonly notes?: readonly string[];
   readonly warnings: readonly string[];
 }
@@ -54,7 +55,7 @@ interface PlannedMessages {
 /** A run of the planner on a manager. The planner changes nothing in the stack. */
 export interface Planner {
   /**
-   * Returns the notes and warnings of the deployment's plan. The time limit starts with this call.
+   * Returns the notes, warnings and refusals of the deployment's plan. The time limit starts with this call.
    * @throws RemoteError if the manager does not respond, or has no scripts that can tell.
    */
   messages(): Promise<PlannedMessages>;
@@ -65,10 +66,16 @@ export interface Planner {
  * Starts the script on a manager that plans a deployment without applying it. A failure to start is reported by
  * `messages()`.
  * @param request - The input of the deployment script, unless a part of that input is not known yet.
+ * @param generation - The value of `swarm.generation`, which tells the planner whether a recovery is about to begin.
  */
-export function startPlanner(stack: string, login: Login, request: string | undefined): Planner {
+export function startPlanner(
+  stack: string,
+  login: Login,
+  request: string | undefined,
+  generation = 0,
+): Planner {
   const script = `for folder in ${PLACE} swarm-stacks/${stack}; do
-    [ ! -e $folder/preview-stack.py ] || exec ${WITH_DOCKER}timeout 60 python3 -ES $folder/preview-stack.py ${stack}
+    [ ! -e $folder/preview-stack.py ] || exec ${WITH_DOCKER}timeout 60 python3 -ES $folder/preview-stack.py ${stack} ${generation}
   done; echo "its scripts are from an earlier version" >&2`;
   try {
     if (!request) throw new Error("an input is not known yet");

@@ -18,6 +18,7 @@ import { Changes } from "./changes";
 import { checkoutWarnings } from "./checkout";
 import { latestTagWarnings, passwordWarnings } from "./ineffective";
 import { type LiveRelease, liveRelease, type Planner, startPlanner } from "./live";
+import { reportPlannedMessages } from "./planned-messages";
 import { baselineOf } from "./snapshot";
 
 /**
@@ -88,7 +89,7 @@ async function startPlannerIfNeeded(
 
   const { login } = await context.history;
   if (!login || (await isUnchanged(context, attempt))) return undefined;
-  return startPlanner(context.name, login, await known(request));
+  return startPlanner(context.name, login, await known(request), context.cluster?.generation);
 }
 
 /**
@@ -154,16 +155,13 @@ async function logReleaseChanges(
   const hold = rollback && `${name} is ${describeHold(name, rollback)}`;
   if (hold && !pulumi.runtime.isDryRun()) info(hold);
   if (!live || !planner) return;
-  try {
-    const { notes = [], warnings } = await planner.messages();
-    for (const text of notes.map(printable)) logMessage(parent, { kind: "note", text }, `note: ${text}`);
-    warnings.map(printable).forEach(warn);
-  } catch (error) {
+  const messages = await planner.messages().catch((error: unknown) => {
     info(
       `the manager cannot tell whether this release drops files or interrupts a service: ${printable((error as Error).message)}`,
     );
     if (hold) warn(hold);
-  }
+  });
+  if (messages) reportPlannedMessages(context, messages);
 }
 
 /**

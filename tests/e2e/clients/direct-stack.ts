@@ -86,7 +86,7 @@ export class DirectStack {
   }
 
   /**
-   * Returns the notes and warnings that the manager adds to a preview, one on each line. Asks again while a busy node
+   * Returns the notes, warnings and refusals that the manager adds to a preview. Asks again while a busy node
    * misses the preview's time limit.
    */
   public async preview(file: object): Promise<string> {
@@ -96,8 +96,9 @@ export class DirectStack {
       const input = stackInput(this.name, this.placed(file));
       const { code, stdout, stderr } = await ssh(this.world.target(), line, input, LONGEST_SECONDS);
       assert.equal(code, 0, stderr);
-      const { notes, warnings } = JSON.parse(stdout) as Record<"notes" | "warnings", string[]>;
-      text = [...notes, ...warnings].join("\n");
+      text = Object.values(JSON.parse(stdout) as Record<string, string[]>)
+        .flat()
+        .join("\n");
       this.world.report(`${text}\n`);
       assert.doesNotMatch(text, /not all files outside volumes were checked|the requests to \S+[.,] /);
     });

@@ -1,6 +1,7 @@
 """The preview, the deployment, `rollback`, `restart` and `status` agree on what a container would lose."""
 
 import os
+import re
 import time
 from contextlib import suppress
 from dataclasses import replace
@@ -16,9 +17,10 @@ from cli.restart import refuse_to_drop_files
 from cli.rollback import lost_file_warnings
 from cli.written_files import describe_files
 from client.parse import iso_time
-from deploy.model.facts import Facts, ImageConfig
+from deploy.inspect.losses import affected_in_other_stacks, find_losses
+from deploy.model.facts import Facts, ImageConfig, Lookup
 from deploy.output import print_plan
-from deploy.plan.operations import Kind
+from deploy.plan.operations import AliasRemoval, Kind
 from deploy.plan.partial import plan_partial
 from deploy.prepare import Prepared
 from files import layers
@@ -30,6 +32,7 @@ NEXT = {"environment": {"VERSION": "2"}}
 IGNORED = {"labels": {"digitalocean-swarm.ignore-files": "/data"}}
 DISPOSABLE = {"labels": {"digitalocean-swarm.disposable": "true"}}
 DUMP = {"dump.rdb": b"REDIS0011"}
+INSTALLED = {"index.php": b"<?php", "images/logo.png": PNG, "license.txt": b"GPL"}
 
 
 class Redis:
@@ -67,9 +70,15 @@ class Redis:
     def next_request(self, changes):
         return request({"redis": {**service(**self.keys), **changes}})
 
-    def preview(self, changes=NEXT, kind="warnings"):
-        messages = preview_on(self.cluster, self.next_request(changes), self.monkeypatch, self.capsys)
-        return messages[kind]
+    def messages(self, asked, *arguments):
+        return preview_on(self.cluster, asked, self.monkeypatch, self.capsys, *arguments)
+
+    def preview(self, changes=NEXT, kinds=("warnings", "refusals")):
+        messages = self.messages(self.next_request(changes))
+        return [text for kind in kinds for text in messages[kind]]
+
+    def refusals(self, changes=NEXT):
+        return self.preview(changes, ["refusals"])
 
     def deployment(self, changes=NEXT):
         client = Mock(request=self.next_request(changes))
@@ -77,8 +86,10 @@ class Redis:
             client.request, listening={"shop_redis": True}, open_ports={"shop_redis": [6379]}
         )
         images = {"app:1": ImageConfig([self.mount["Destination"]])}
-        print_plan(client, Prepared(self.cluster.swarm, Facts(), plan, images))
-        return [call.args[0] for call in client.console.warn.call_args_list]
+        losses = find_losses(self.cluster.swarm, plan, may_refuse=True, is_quick=False)
+        print_plan(client, Prepared(self.cluster.swarm, Facts(), plan, images, losses))
+        warnings = [call.args[0] for call in client.console.warn.call_args_list]
+        return [*warnings, *losses.refusals(client.request)]
 
     def rollback(self):
         swarm = self.cluster.swarm
@@ -102,8 +113,8 @@ class Redis:
             may_restart = True
         status = self.status()
         return {
-            "preview": any("volume" in text for text in self.preview()),
-            "deployment": any("volume" in text for text in self.deployment()),
+            "preview": bool(self.refusals()),
+            "deployment": any("would drop files" in text for text in self.deployment()),
             "rollback": bool(self.rollback()),
             "restart": not may_restart,
             "status": bool(status["files"]["warnings"] or status["anonymous"]["problems"]),
@@ -140,6 +151,13 @@ def redis(tmp_path, monkeypatch, capsys):
         pytest.param(lambda redis: redis.copy_from_image(DUMP), False, id="the image's files"),
         pytest.param(lambda redis: (redis.copy_from_image(DUMP), redis.write(DUMP)), True, id="changed"),
         pytest.param(lambda redis: redis.write({"a.log": b"", "cache/a": b""}), False, id="logs and caches"),
+        pytest.param(lambda redis: redis.write({"a.log.2027-01-05": b"x"}), False, id="a rotated log"),
+        pytest.param(
+            lambda redis: redis.write({"a/B.class": b"x", "c.js": b"x"}), False, id="compiled files"
+        ),
+        pytest.param(lambda redis: redis.write({"movie.part": PNG}), False, id="an upload in progress"),
+        pytest.param(lambda redis: redis.write(INSTALLED), False, id="an installed program"),
+        pytest.param(lambda redis: redis.write({**INSTALLED, "db": SQLITE}), True, id="and its database"),
     ],
 )
 def test_all_commands_agree_on_the_files(redis, arrange, is_lost):
@@ -162,7 +180,9 @@ def test_all_commands_respect_the_labels(redis, keys):
     assert redis.verdicts() == all_say(False)
 
 
-@pytest.mark.parametrize("path", ["/tmp", "/app/node_modules", "/run/app"])
+@pytest.mark.parametrize(
+    "path", ["/tmp", "/app/node_modules", "/run/app", "/var/cache/nginx", "/var/log/app", "/app/.next"]
+)
 def test_a_volume_for_temporary_files_is_no_loss(redis, path):
     redis.mount["Destination"] = path
     redis.write({"a": b""})
@@ -188,7 +208,8 @@ def test_the_preview_and_the_deployment_advise_a_volume_in_the_same_words(redis)
         "this release of services.redis interrupts the requests to shop_redis on port 6379"
     )
     assert "start-first" not in outage and "healthcheck" not in outage
-    assert loss.startswith("this release drops files: shop_redis has files in an anonymous volume")
+    assert loss.startswith("this release would drop files that shop_redis has outside named volumes")
+    assert loss.index("add `- redis-data:/data`") < loss.index("ignore-files: /data`")
 
     assert redis.deployment() == [outage, loss]
     [problem] = redis.status()["anonymous"]["problems"]
@@ -212,10 +233,120 @@ def test_a_release_that_takes_no_files_announces_no_loss(redis, changes):
     assert [text for text in (*redis.preview(changes), *redis.deployment(changes)) if "files" in text] == []
 
 
-def test_fewer_replicas_get_an_archive(redis):
+def test_fewer_replicas_are_refused_too(redis):
     redis.write(DUMP)
-    [warning] = redis.preview({"deploy": {"replicas": 0}})
-    assert warning.startswith("this release scales shop_redis down, and saves its files")
+    [refusal] = redis.refusals({"deploy": {"replicas": 0}})
+    assert "because it scales the service down" in refusal
+
+
+def test_data_that_an_installed_program_writes_later_is_refused(redis, monkeypatch):
+    redis.write(INSTALLED)
+    monkeypatch.setattr("files.scan.ASSET_SECONDS", 0)
+    redis.write({"notes.json": b"{}"})
+    notes = redis.folder / "volume/notes.json"
+    # The file system's clock is coarse.
+    while notes.stat().st_ctime <= notes.with_name("index.php").stat().st_ctime:
+        notes.touch()
+    assert redis.refusals()
+
+
+@pytest.mark.parametrize(
+    ("written", "is_refused"),
+    [
+        ({"a.csv": b"a,b"}, False),
+        ({"a.jpg": b""}, False),
+        ({"a.pdf": b"<html>"}, False),
+        ({"a.docx": b"text"}, False),
+        ({"a.docx": b"PK\x03\x04"}, True),
+        ({"a.xls": b"\xd0\xcf\x11\xe0"}, True),
+        ({"a.mp3": b"ID3"}, True),
+        ({"a": PNG, "b.csv": b"a,b"}, True),
+        ({"1/a.csv": b"a,b", "2/a": PNG, "3/a.csv": b"a,b"}, True),
+    ],
+)
+def test_a_name_alone_gives_a_warning_but_refuses_nothing(redis, written, is_refused):
+    save(redis.folder / "upper/files", written)
+    assert redis.verdicts() == {**all_say(is_refused), "rollback": True, "status": True}
+    assert any("this release drops files" in text for text in redis.preview()) != is_refused
+
+
+def label_in(refusal, condition):
+    paths = re.search(rf"{condition}, add `digitalocean-swarm.ignore-files: (.*?)`", refusal)[1]
+    return {"deploy": {"labels": {"digitalocean-swarm.ignore-files": paths}}}
+
+
+def test_one_label_gives_up_all_files_and_keeps_the_paths_that_it_has(redis):
+    redis.start(deploy={"labels": {"digitalocean-swarm.ignore-files": "/geo"}})
+    redis.write(DUMP)
+    save(
+        redis.folder / "upper", {"geo/db": SQLITE, "state/db": SQLITE, "files/a,b/db": SQLITE, "media/a": PNG}
+    )
+    [refusal] = redis.refusals()
+    assert redis.refusals({**NEXT, **label_in(refusal, "If the files do not matter")}) == []
+
+
+def test_a_host_path_that_hides_files_is_refused_with_the_way_to_save_them(redis):
+    redis.write(DUMP)
+    mount = {"volumes": [{"type": "bind", "source": "/srv/queue", "target": "/data"}]}
+    [refusal] = redis.refusals(mount)
+    assert "docker cp container:/data" in refusal and "add `- " not in refusal
+    assert redis.refusals({**mount, **label_in(refusal, "Once you have saved the files")}) == []
+
+
+def test_a_new_volume_at_a_link_to_the_files_is_no_loss(redis, monkeypatch):
+    save(redis.folder / "upper", {"var/state/db": SQLITE})
+    (redis.folder / "upper/state").symlink_to("/var/state")
+    monkeypatch.setattr(layers.ContainerFiles, "root", f"{redis.folder}/upper")
+    assert redis.refusals({"volumes": [{"type": "volume", "source": "state", "target": "/state"}]}) == []
+
+
+def test_a_removed_service_gets_an_archive_unless_it_may_be_renamed(redis):
+    redis.cluster.deploy(request({"redis": service(), "web": service()}))
+    redis.write(DUMP)
+    removal = redis.messages(request({"web": service()}))
+    assert removal["refusals"] == []
+    assert removal["warnings"][0].startswith("this release removes shop_redis, and saves its files")
+
+    [refusal] = redis.messages(request({"web": service(), "queue": service()}))["refusals"]
+    assert "would be removed while shop_queue is new" in refusal
+
+
+@pytest.mark.parametrize(
+    ("fields", "aliases", "text"),
+    [
+        ({"removed_stacks": ["shop"]}, [], "If this is shop under a new name, set `name` to shop"),
+        ({}, [AliasRemoval("shop_redis", "shared", "redis", True)], "without an alias"),
+        ({}, [], None),
+    ],
+)
+def test_another_stack_is_refused_if_it_ends_the_containers(redis, monkeypatch, fields, aliases, text):
+    redis.write(DUMP)
+    swarm = redis.cluster.swarm
+    monkeypatch.setattr("deploy.inspect.losses.poll_stack", lambda *_: (swarm, []))
+    asked = request({"redis": service()}, name="store", **fields)
+    plan = replace(redis.cluster.plan(asked), alias_removals=aliases)
+
+    others = affected_in_other_stacks("test", asked, swarm, plan)
+    refusals = find_losses(swarm, plan, may_refuse=True, is_quick=False, others=others).refusals(asked)
+    assert [text in refusal for refusal in refusals] == ([True] if text else [])
+
+
+def test_a_preview_cannot_refuse_an_image_that_is_not_built_yet(redis):
+    redis.cluster = Cluster(1)
+    redis.cluster.deploy(
+        request({"redis": service()}, built=["app:1"]), lookups={"app:1": Lookup("sha256:1")}
+    )
+    redis.write(DUMP)
+    messages = redis.messages(request({"redis": service(image="app:2")}, built=["app:2"]))
+    assert messages["refusals"] == []
+    assert messages["warnings"][-1].startswith("if the rebuilt image differs, this release will be refused")
+
+
+def test_the_preview_of_a_recovery_only_warns(redis):
+    redis.write(DUMP)
+    messages = redis.messages(redis.next_request(NEXT), "1")
+    assert messages["refusals"] == []
+    assert messages["warnings"][-1].startswith("this release drops files")
 
 
 def test_only_a_new_anonymous_volume_gets_a_warning_before_it_has_files(redis):
@@ -225,7 +356,11 @@ def test_only_a_new_anonymous_volume_gets_a_warning_before_it_has_files(redis):
 
 def test_an_incomplete_search_is_reported(redis, monkeypatch):
     monkeypatch.setattr("files.scan.SECONDS", 0)
-    for [note] in (redis.preview(kind="notes"), redis.rollback(), redis.status()["files"]["unchecked"]):
+    for [note] in (
+        redis.preview(kinds=["notes", "refusals"]),
+        redis.rollback(),
+        redis.status()["files"]["unchecked"],
+    ):
         assert note.startswith("not all files outside volumes were checked in shop_redis")
 
 

@@ -76,6 +76,10 @@ def test_each_place_gets_one_warning_with_a_mount_that_shadows_no_code(found, wr
         {"app/staticfiles/css/a.css": b"", "app/staticfiles/images/favicons/a.png": PNG},
         {"mounted/x": SQLITE},
         {"root/.pki/nssdb/cert9.db": SQLITE, "home/a/.local/share/pki/nssdb/key4.db": SQLITE},
+        {"app/http_cache.sqlite": SQLITE, "app/a/production_cache.sqlite3": SQLITE, "app/cachedir/x": PNG},
+        {"app/.next/server/app/icon.body": PNG, "app/.venv/share/proj.db": SQLITE},
+        {"app/a/x.png.part": PNG, "app/a/y.uploading": PNG, "var/lib/nginx/body/0000000001": PNG},
+        {"root/.config/chromium/Default/History": SQLITE, "usr/share/doc/a/manual.pdf": b"%PDF-"},
     ],
 )
 def test_what_a_program_can_do_without_gives_no_warning(found, written):
@@ -86,6 +90,23 @@ def test_a_file_of_the_image_counts_only_once_it_has_changed(found, tmp_path):
     assert found({"app/b/logo.png": PNG})
     os.utime(tmp_path / "upper/app/b/logo.png", (0, 0))
     assert found({}) == []
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="needs /proc")
+def test_an_upload_counts_once_it_is_closed_and_a_database_always(found, tmp_path, monkeypatch):
+    # This process stands for the container, which sees the files at the paths that they have here.
+    layers.ask()["State"]["Pid"] = os.getpid()
+    monkeypatch.setattr(
+        layers.ContainerFiles,
+        "written",
+        lambda *_: layers.walk(f"{tmp_path}/a", f"{tmp_path}/a", lambda _: False),
+    )
+    save(tmp_path / "a", {"uploads/x": PNG, "state/db": SQLITE})
+
+    with (tmp_path / "a/uploads/x").open("ab"), (tmp_path / "a/state/db").open("ab"):
+        assert ["a database" in warning for warning in found({})] == [True]
+    with (tmp_path / "a/uploads/x").open("rb"):
+        assert len(found({})) == 2
 
 
 def test_only_the_ignored_path_is_silenced(found):
@@ -220,6 +241,40 @@ def test_many_folders_get_one_archive_whose_warning_names_the_databases(found, t
     assert "/app/0.db" in warning and not errors
     with tarfile.open(tmp_path / "archives" / archive_name(SUBJECT, "/app")) as archive:
         assert {os.path.normpath(member.name) for member in archive if member.isfile()} == written.keys()
+
+
+@pytest.fixture
+def docker(tmp_path, monkeypatch):
+    """Installs a `docker cp` that hangs for the folder /app/a."""
+    save(tmp_path, {"bin/docker": b'#!/bin/sh\ncase $2 in */app/a) exec sleep 600 ;; esac; echo "$2"'})
+    (tmp_path / "bin/docker").chmod(0o755)
+    monkeypatch.setenv("PATH", f"{tmp_path}/bin:{os.environ['PATH']}")
+    monkeypatch.setattr(archives, "ARCHIVES", tmp_path / "archives")
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="needs timeout")
+@pytest.mark.usefixtures("docker")
+def test_only_a_replaced_container_gets_an_archive(found, monkeypatch):
+    found({"app/state/db": SQLITE})
+    monkeypatch.setattr(archives, "QUICK_SECONDS", 600)
+    assert archives.scan_and_save_replaced([SUBJECT])[0].findings[0].archive == ""
+
+    [warning] = warnings_of(archives.scan_and_save_replaced([replace(SUBJECT, is_live=False)]))
+    [archive] = archives.ARCHIVES.iterdir()
+    assert archive.read_text() == "c0ffee:/app/state\n" and f"sudo cat {archive}" in warning.fix
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="needs timeout")
+@pytest.mark.usefixtures("docker")
+def test_a_slow_archive_is_given_up_and_the_stopped_container_is_named(found, monkeypatch):
+    found({"app/a/x": PNG, "app/z/x": PNG})
+    monkeypatch.setattr(archives, "QUICK_SECONDS", 0.2)
+    scans = archives.scan_and_save_replaced([replace(SUBJECT, is_live=False)])
+
+    [slow] = (finding for finding in scans[0].findings if finding.folder == "/app/a")
+    assert "took more than 0.2 s" in slow.save_error
+    assert any("docker cp c0ffee:/app/a" in warning.fix for warning in warnings_of(scans))
+    assert not list(archives.ARCHIVES.glob("*app-a*"))
 
 
 def test_the_time_limit_is_reported(found):

@@ -11,14 +11,14 @@ import deploy
 from release.record import Attempt
 
 
-def preview_on(cluster, asked, monkeypatch, capsys):
+def preview_on(cluster, asked, monkeypatch, capsys, *arguments):
     """Runs preview-stack.py for a request, and returns its messages."""
     monkeypatch.setattr("data.inventory.take_inventory", Mock())
     monkeypatch.setattr("deploy.inspect.swarm.inspect_for_plan", lambda *_: cluster.swarm)
     monkeypatch.setattr("release.history.read_releases", lambda *_: [])
     monkeypatch.setattr("release.attempt.AttemptStore", lambda *_: Mock(read=Attempt))
     monkeypatch.setattr("client.inspect.local_node_id", lambda: "n0")
-    monkeypatch.setattr("sys.argv", ["preview-stack.py", "shop"])
+    monkeypatch.setattr("sys.argv", ["preview-stack.py", "shop", *arguments])
     monkeypatch.setattr("sys.stdin", io.StringIO(json.dumps(asdict(asked))))
 
     capsys.readouterr()

@@ -99,11 +99,19 @@ def test_the_service_is_gone_after_a_failure(engine, status, log, kind, reason):
     assert (raised.type, len(engine.created), engine.services) == (kind, 1, set())
 
 
-def test_a_node_that_starts_no_task_is_waited_for_only_once(engine):
+def test_a_node_that_starts_no_task_is_waited_for_only_once(engine, monkeypatch):
+    monkeypatch.setattr("nodes.task.START_SECONDS", 0)
     for error in ("did not start a task", "is not starting tasks"):
         with pytest.raises(NodeError, match=error):
             call_worker(start_seconds=0)
     assert (len(engine.created), engine.services) == (1, set())
+
+
+def test_a_node_that_misses_a_short_time_limit_is_called_again(engine):
+    engine.statuses = [RUNNING, RUNNING]
+    with pytest.raises(NodeError, match="did not start a task"):
+        call_worker(start_seconds=0)
+    assert call_worker() == {}
 
 
 @pytest.mark.parametrize(

@@ -5,8 +5,17 @@ import type { NodeState } from "../helpers/engine-objects";
 import type { FakeHost } from "../helpers/fake-host";
 import type { ServiceState } from "../helpers/fake-services";
 
-const leave = (host: FakeHost, more: object = {}) =>
-  host.run("leave", { CLUSTER: "the-cluster", GENERATION: 0, NODE_ID: "web-0", DRAIN_SECONDS: 5, ...more });
+function leave(host: FakeHost, more: object = {}) {
+  // The node has no files outside volumes.
+  host.engine.asks.answers.set("web-0", () => ({}));
+  return host.run("leave", {
+    CLUSTER: "the-cluster",
+    GENERATION: 0,
+    NODE_ID: "web-0",
+    DRAIN_SECONDS: 5,
+    ...more,
+  });
+}
 const volume = (options: object) => ({ Type: "volume", Source: "rows", VolumeOptions: options });
 const local = (Options: object) => volume({ DriverConfig: { Name: "local", Options } });
 const HAS_ROWS: NodeState = { labels: { [ROWS]: "here" } };

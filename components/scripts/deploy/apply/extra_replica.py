@@ -10,9 +10,9 @@ from collections.abc import Callable
 from client.inspect import poll_stack
 from client.update import update_service
 from deploy.console import Console
-from files.across_nodes import scan_nodes
 from files.advice import unchecked
-from files.archives import ARCHIVE_SECONDS, describe_archives, scan_and_save
+from files.archives import describe_archives
+from files.deletion import save_on_nodes
 from files.scan_targets import scan_targets_of
 from model.health import STEADY_SECONDS
 from model.service import Service
@@ -136,14 +136,16 @@ class ExtraReplica:
         wait_until(self.who, WAIT_SECONDS, what, is_unscheduled)
 
 
-def remove_extra_replicas(console: Console, swarm: Swarm) -> None:
-    """Removes the extra replicas that a killed deployment has left. Call this with the stack's lock."""
+def remove_extra_replicas(console: Console, swarm: Swarm, is_quick: bool = False) -> None:
+    """Removes the extra replicas that a killed deployment has left. Call this with the stack's lock.
+
+    is_quick: whether a replica stays if its files cannot be saved within a few seconds."""
     for name, service in swarm.services_of(console.stack).items():
         if EXTRA_REPLICA_LABEL not in service.spec.labels:
             continue
         console.say(f"removes the extra replica of {name} that an interrupted deployment has left")
         try:
-            archive_container_files(console, swarm, service)
+            archive_container_files(console, swarm, service, is_quick)
             ExtraReplica(console, name).remove()
         except (EngineError, SpreadError) as error:
             console.warn(
@@ -152,9 +154,9 @@ def remove_extra_replicas(console: Console, swarm: Swarm) -> None:
             )
 
 
-def archive_container_files(console: Console, swarm: Swarm, service: Service) -> None:
+def archive_container_files(console: Console, swarm: Swarm, service: Service, is_quick: bool) -> None:
     """Archives what the containers have written since the interruption, as scaling down deletes some."""
-    scans = scan_nodes(scan_targets_of(swarm, [service]), scan_and_save, ARCHIVE_SECONDS)
+    scans = save_on_nodes(scan_targets_of(swarm, [service]), is_quick)
     warnings, errors = describe_archives(scans)
     for warning in warnings:
         console.warn(warning)

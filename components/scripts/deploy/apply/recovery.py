@@ -6,7 +6,7 @@ from collections.abc import Collection
 
 from data.inventory import Inventory
 from deploy.model.request import Request
-from model.labels import NEW_LABEL
+from model.labels import NEW_LABEL, RECOVERED_LABEL
 from model.mounts import is_path, non_system_path
 from model.volume_templates import is_template, pattern_of
 from shared.progress import retry
@@ -32,6 +32,18 @@ def track_mounts(who: str, request: Request) -> frozenset[str]:
         label_swarm(who, {key: json.dumps({generation: sorted(new)})})
     names = (non_system_path(name) if is_path(name) else name for name in set(request.earlier_mounts) - new)
     return frozenset(filter(None, names))
+
+
+def is_being_recovered(who: str, stack: str) -> bool:
+    """Returns whether no deployment of a stack has succeeded since `swarm.generation` was last raised."""
+    generation = noted_generation()
+    return generation > 0 and (
+        labels_of(retry(who, look_at_swarm)["Spec"]).get(RECOVERED_LABEL + stack) != str(generation)
+    )
+
+
+def record_recovery(who: str, stack: str) -> None:
+    label_swarm(who, {RECOVERED_LABEL + stack: str(noted_generation())})
 
 
 def find_templated(inventory: Inventory, names: Collection[str]) -> None:

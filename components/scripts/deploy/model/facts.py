@@ -59,6 +59,8 @@ class Facts(Attempt):
     paths: Mapping[str, frozenset[str]] = field(default_factory=dict)
     # The volumes and paths that the stack mounted before the swarm was last recovered.
     before_recovery: frozenset[str] = frozenset()
+    # Whether this deployment completes that recovery.
+    is_recovery: bool = False
     # The data that no node has, but that the bucket of the backups remembers.
     in_bucket: frozenset[str] = frozenset()
     # Why the bucket could not be searched for new data.

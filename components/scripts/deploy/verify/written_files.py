@@ -1,23 +1,23 @@
-"""Warns of the databases and uploads that a deployment leaves outside volumes, or takes from a service."""
+"""Saves the databases and uploads that a deployment takes from a service, and warns of those that it leaves
+outside volumes."""
 
-from client.inspect import local_node_id
+from collections.abc import Mapping
+from typing import Optional
+
 from deploy.apply.monitor import Monitor
 from deploy.console import Console
 from deploy.inspect.losses import with_planned_labels
 from deploy.plan.operations import Action, Kind, Plan
 from deploy.plan.order import may_overlap_new_task
 from files.across_nodes import scan_nodes
-from files.advice import download, unchecked, warnings_of
-from files.archives import describe_archives, scan_and_save
+from files.advice import unchecked, warnings_of
+from files.archives import scan_and_save_replaced
+from files.deletion import save_before_deletion
 from files.kinds import Kind as FileKind
-from files.scan import Scan, scan
-from files.scan_targets import ScanTarget, scan_targets_of
-from model.service import Service
+from files.scan import scan
+from files.scan_targets import ScanTarget, latest_containers_of, scan_targets_of
+from model.spec import ServiceSpec
 from model.swarm import Swarm
-from shared.service_labels import IGNORE_FILES_LABEL
-from shared.words import on_node, printable
-
-SAVE_SECONDS = 3600
 
 
 class WrittenFiles:
@@ -29,96 +29,69 @@ class WrittenFiles:
         self.swarm = swarm
         self.plan = plan
         self.monitor = monitor
-        services = monitor.services.values()
-        latest = {
-            task.container_id
-            for service in services
-            for task in (*swarm.latest_containers(service), *swarm.stranded_tasks(service))
-        }
-        self.initial_targets = [target for target in self.scan_targets() if target.container in latest]
+        latest = latest_containers_of(swarm, monitor.services.values())
         # The containers that were replaced before this deployment. `status` reports those.
-        self.previously_replaced = {target.container for target in self.scan_targets()} - latest
+        self.previously_replaced = {target.container for target in self.all_targets()} - latest
 
-    def scan_targets(self) -> list[ScanTarget]:
+    def all_targets(self) -> list[ScanTarget]:
         return scan_targets_of(self.swarm, self.monitor.services.values())
 
-    def archive_before_deletion(self) -> list[str]:
-        """Archives the files of the containers that the swarm will delete instead of keeping them stopped.
-        Returns an error for each archive that fails, and for each service with an incomplete check."""
-        targets = []
-        for target in self.initial_targets:
-            service = self.monitor.services.get(target.service)
-            if service and self.loses_containers(service):
-                targets.append(with_planned_labels(target, self.plan))
+    def scan_targets(self) -> list[ScanTarget]:
+        return [target for target in self.all_targets() if target.container not in self.previously_replaced]
 
-        scans = scan_nodes(targets, scan_and_save, SAVE_SECONDS)
-        refused = [
-            result
-            for result in scans
-            if result.is_incomplete and self.requires_complete_scan(result.subject.service)
+    def archive_before_deletion(self, is_recovery: bool) -> list[str]:
+        """Archives the files of the containers that the plan deletes instead of keeping them stopped. In a
+        release, returns an error for each archive that fails. Nothing stops a command or a recovery."""
+        changed = [service for service in self.plan.services.values() if service.action.changes_tasks]
+        changes = {**dict.fromkeys(self.plan.removals), **{service.name: service.spec for service in changed}}
+        targets = [with_planned_labels(target, self.plan) for target in self.deleted_by(changes)]
+
+        is_up = self.plan.kind is Kind.UP
+        return save_before_deletion(
+            targets, self.console.warn, may_refuse=is_up and not is_recovery, is_quick=not is_up
+        )
+
+    def archive_before_rollback(self, fallback: Mapping[str, ServiceSpec]) -> None:
+        """Archives the files of the containers that an automatic rollback to `fallback` may delete."""
+        changes = {
+            name: fallback.get(name)
+            for name, service in self.monitor.services.items()
+            if service.spec != fallback.get(name)
+        }
+        save_before_deletion(self.deleted_by(changes), self.console.warn, may_refuse=False, is_quick=True)
+
+    def deleted_by(self, changes: Mapping[str, Optional[ServiceSpec]]) -> list[ScanTarget]:
+        """Returns the containers that the swarm may delete when services get these specs. A service that is
+        removed has None."""
+        return [
+            target
+            for target in self.scan_targets()
+            if target.service in changes
+            and self.loses_containers(self.monitor.services[target.service].spec, changes[target.service])
         ]
-        for line in unchecked(result for result in scans if result not in refused):
-            self.console.warn(f"containers may be deleted, but {line}")
 
-        warnings, errors = describe_archives(scans)
-        for warning in warnings:
-            self.console.warn(warning)
-
-        for name in sorted({result.subject.service for result in refused}):
-            errors.append(
-                self.incomplete_scan_error(
-                    name, [result for result in refused if result.subject.service == name]
-                )
-            )
-        return errors
-
-    def requires_complete_scan(self, name: str) -> bool:
-        """Returns whether an incomplete scan of a service may stop the deployment. `rollback` and `restart
-        --force` must work in an incident, and cannot add `ignore-files`."""
-        return self.plan.kind is Kind.UP or name not in self.plan.services
-
-    def loses_containers(self, service: Service) -> bool:
-        """Returns whether the deployment may delete containers of a service, and with them their files
-        outside volumes. An ordinary update keeps the old containers, stopped.
+    def loses_containers(self, old: ServiceSpec, new: Optional[ServiceSpec]) -> bool:
+        """Returns whether a change may delete containers of a service, and with them their files outside
+        volumes. An ordinary update keeps the old containers, stopped.
 
         Containers are deleted if the service is removed, or if its tasks change in one of these cases:
         - The service gets fewer replicas.
         - The service is first scaled to 0, so that an old and a new task never write to the same data.
         - The service no longer mounts some of its data, and may be scaled to 0 to release that data.
         - The swarm's task history limit is too low to keep a replaced task."""
-        old = service.spec
-        new = self.plan.services.get(service.name)
-        if new is None:
-            return service.name in self.plan.removals
-
-        return new.action.changes_tasks and (
-            new.spec.replicas < old.replicas
-            or (bool(new.spec.data) and may_overlap_new_task(old, new.spec))
-            or bool(old.data - new.spec.mounted)
+        return (
+            new is None
+            or new.replicas < old.replicas
+            or (bool(new.data) and may_overlap_new_task(old, new))
+            or bool(old.data - new.mounted)
             or self.swarm.task_history in (0, 1)
         )
 
-    def incomplete_scan_error(self, name: str, scans: list[Scan]) -> str:
-        """Returns the error for a service whose containers would be deleted without a complete scan. One
-        error covers all containers, because following its advice deletes them all."""
-        causes = "; ".join(dict.fromkeys(result.error for result in scans))
-        downloads = " and ".join(download(result.subject, "/") for result in scans)
-        manager = next(node.name or node.hostname for node in self.swarm.nodes if node.id == local_node_id())
-        without = f"add `{IGNORE_FILES_LABEL}: /` to the service's `deploy.labels` for one deployment"
-        if name not in self.plan.services:
-            without = f"run `{on_node(manager, f'docker service rm {name}')}`"
-
-        return printable(
-            f"containers of {name} would be deleted, but {causes}. Try again if the cause is temporary."
-            f" Otherwise, save the files with {downloads}, and then {without}."
-        )
-
     def report(self) -> None:
-        """Scans the current and the newly replaced containers, and warns of data outside volumes."""
-        targets = [
-            target for target in self.scan_targets() if target.container not in self.previously_replaced
-        ]
-        scans = scan_nodes(targets, scan)
+        """Scans the current and the newly replaced containers, and warns of data outside volumes. Archives
+        the files of the replaced containers, unless the user has given them up with `restart --force`."""
+        search = scan if self.plan.kind is Kind.RESTART else scan_and_save_replaced
+        scans = scan_nodes(self.scan_targets(), search)
         unchanged = {name for name, service in self.plan.services.items() if not service.has_changed}
         for line in unchecked(result for result in scans if result.subject.service not in unchanged):
             self.console.say(f"note: {line}")

@@ -259,13 +259,13 @@ async function findsUnnamedVolumes(world: World): Promise<void> {
     );
   const writing = (folder: string) =>
     running(`[ -e ${folder}/file ] || echo $$TEXT >${folder}/file; exec sleep 100000`);
-  const file = (TEXT: string, mounts: string[] = []) => {
+  const file = (TEXT: string, mounts: string[] = [], labels = {}) => {
     const db = keeper("", {
       image: WITH_VOLUME,
       volumes: mounts,
       environment: { TEXT },
       ...writing("/state"),
-      ...on("node.role==worker"),
+      deploy: { ...on("node.role==worker").deploy, labels },
     });
     const services = {
       db,
@@ -279,6 +279,7 @@ async function findsUnnamedVolumes(world: World): Promise<void> {
     return { services, volumes: { slots: { name: "{{.Service.Name}}-{{.Task.Slot}}" }, "db-state": null } };
   };
   await deploy(world, "app", file("first"));
+  await deploy(world, "app", file("second", [], { "digitalocean-swarm.ignore-files": "/state" }));
   await deploy(world, "app", file("second"));
   const listed = await command(world, "volumes");
   assert.match(listed, /^app_shard-1 +\S+ +\d+ KiB +app_shard/m);

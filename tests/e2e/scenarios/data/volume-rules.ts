@@ -15,7 +15,6 @@ import {
   postgres,
   providePostgres,
   sleeper,
-  sql,
 } from "../../fixtures/workloads";
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
@@ -199,14 +198,10 @@ async function keepsRowsAsAdvised(stack: DirectStack, mounts: readonly string[])
   assert.match(await stack.deploy(file(1, mounts)), UNMOUNTED);
   await addOrder(stack);
   assert.doesNotMatch(await stack.deploy(file(1, mounts)), UNMOUNTED);
-  const log = await stack.deploy(file(2, mounts));
-  assert.match(log.slice(0, log.indexOf(": deploys ")), /this release drops files: .*anonymous volume/);
-  assert.doesNotMatch(log, UNMOUNTED);
-  assert.equal(await sql(stack, "SELECT to_regclass('orders')"), "");
+  const log = await stack.refuses(file(2, mounts), /this release would drop files[^]*anonymous volume/);
 
   const fixed = [...mounts, advised(log, /add `- (\S+:\/var\/lib\/postgresql)` to the `volumes` of db/)];
   assert.doesNotMatch(await stack.deploy(file(2, fixed)), /its image has a volume|drops files/);
-  await addOrder(stack);
   await stack.deploy(file(3, fixed));
   assert.equal(await orders(stack), "book");
 }

@@ -157,9 +157,9 @@ async function crashingExtraTask(stack: DirectStack): Promise<void> {
 
 async function writtenFiles(stack: DirectStack): Promise<void> {
   await stack.deploy(fileOf(1, ON_FIRST_WORKER));
-  await stack.execInAll("web", "mkdir /rows && printf 'SQLite format 3\\0%4096s' '' >/rows/app.db");
 
-  const log = await stack.deploy(fileOf(2, ALL_AT_ONCE));
+  const writer = shell(`mkdir /rows && printf 'SQLite format 3\\0%4096s' '' >/rows/app.db && ${FOREVER}`);
+  const log = await stack.deploy(fileOf(2, ALL_AT_ONCE, writer));
   assert.match(log, /could not be spread: moving a replica could delete a container with .*app.db/);
 
   const labels = { "digitalocean-swarm.ignore-files": advised(log, /be spread.*ignore-files: (\S+)`/) };

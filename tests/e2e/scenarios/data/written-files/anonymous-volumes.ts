@@ -8,6 +8,7 @@ import { inContainer } from "../../../fixtures/data";
 import { loadImage } from "../../../fixtures/public-images/images";
 import { deriveImage, sleeper } from "../../../fixtures/workloads";
 import type { World } from "../../../runner/world";
+import { WOULD_DROP } from "./copies";
 import { paste } from "./notes";
 
 const LINE_TO_ADD = /add `- (\S+)` to the `volumes` of redis/;
@@ -44,7 +45,7 @@ async function redisWithJob(stack: DirectStack) {
 
   const log = await stack.deploy(file(1000));
   assert.equal(log.match(/warning: .*volume/g)?.length, 1, log);
-  assert.equal(await stack.exec("redis", "redis-cli set job waiting && redis-cli save"), "OK\nOK");
+  assert.equal(await stack.exec("redis", "redis-cli set job waiting"), "OK");
   return file;
 }
 
@@ -52,34 +53,33 @@ async function redisWithJob(stack: DirectStack) {
 export async function redisWithoutVolume(stack: DirectStack): Promise<void> {
   const { world, name } = stack;
   const file = await redisWithJob(stack);
+  await stack.exec("redis", "redis-cli save");
   const preview = await stack.preview(file(2000));
   assert.match(
     preview,
-    /^this release drops files: \S+ has files in an anonymous volume \(\/data\/dump.rdb\)/m,
+    /^this release would drop files.*\n +\S+ has files in an anonymous volume \(\/data\/dump.rdb\)/m,
   );
   assert.match(preview, /interrupts the requests to \S+ on port 6379\./);
   assert.doesNotMatch(preview, /start-first|healthcheck/);
 
   const line = advised(preview, LINE_TO_ADD);
+  assert.equal(advised(await stack.refuses(file(2000), WOULD_DROP), LINE_TO_ADD), line);
   assert.equal(advised(await run(world, `restart ${name}_redis`, 2), LINE_TO_ADD), line);
   assert.equal(advised(await statusOf(world, `${name}_redis`), LINE_TO_ADD), line);
 
-  assert.doesNotMatch(await stack.preview(file(2000, line)), /drops files/);
+  assert.doesNotMatch(await stack.preview(file(2000, line)), /drops? files/);
   assert.doesNotMatch(await stack.deploy(file(2000, line)), /drops files|anonymous/);
   await stack.deploy(file(3000, line));
   assert.equal(await stack.exec("redis", "redis-cli get job"), "waiting");
   assert.equal(await statusOf(world, `${name}_redis`), "");
 }
 
-/** The user deploys without a question, and then wants the queue back. */
+/** Redis writes its first dump only when it stops, so nothing refuses the release. The user wants the queue back. */
 export async function emptiedRedis(stack: DirectStack): Promise<void> {
   const { world, name } = stack;
   const file = await redisWithJob(stack);
   const log = await stack.deploy(file(2000));
-  assert.match(
-    log,
-    /this release drops files[^]*a stopped container of \S+ has files in an anonymous volume/,
-  );
+  assert.match(log, /a stopped container of \S+ has files in an anonymous volume.*A copy stays on the node/);
   assert.doesNotMatch(log, /start-first|its image has a volume/);
   assert.equal(await stack.exec("redis", "redis-cli get job"), "");
 

@@ -3,8 +3,8 @@ import * as assert from "node:assert/strict";
 
 import { PLACE } from "../../../../../components/swarm/commands/script-copy";
 import { advised, type DirectStack } from "../../../clients/direct-stack";
-import { FOREVER, shell, sleeper } from "../../../fixtures/workloads";
-import { savedFiles, server, upload } from "./copies";
+import { FOREVER, shell } from "../../../fixtures/workloads";
+import { savedFiles, server, upload, WITHOUT_WEB, WOULD_DROP } from "./copies";
 
 const IGNORE = "digitalocean-swarm.ignore-files";
 
@@ -28,18 +28,20 @@ export async function regeneratedPages(stack: DirectStack): Promise<void> {
     (await savedFiles(stack, log)).match(/blog\/post-\d+\/picture/g)?.length;
 
   await stack.deploy(file(1));
-  const log = await stack.deploy(file(2));
-  const [before = "", after = ""] = log.split(": deploys ");
-  for (const part of [before, after]) assert.equal(part.match(/warning: .*uploads/g)?.length, 1, log);
+  await stack.world.eventually(60, "the pictures", () =>
+    stack.exec("web", "test -e /app/blog/post-12/picture"),
+  );
+  const log = await stack.refuses(file(2), WOULD_DROP);
+  assert.equal(log.match(/what look like uploads/g)?.length, 1, log);
   assert.doesNotMatch(log, /add `- /);
-  assert.equal(await savedPictures(after), 12);
+  assert.equal(await savedPictures(log), 12);
 
   const folder = advised(log, /ignore-files: (\S+)`/);
   assert.equal(folder, "/app/blog");
   assert.doesNotMatch(await stack.deploy(file(3, { [IGNORE]: folder })), /uploads/);
 
   await stack.deploy(file(3));
-  assert.equal(await savedPictures(await stack.deploy({ services: { renamed: sleeper() } })), 12);
+  assert.equal(await savedPictures(await stack.deploy(WITHOUT_WEB)), 12);
 }
 
 /** A node saves its files as it does before it leaves its swarm. No check has run since the label was removed. */

@@ -7,11 +7,11 @@ import { advised, DirectStack } from "../../../clients/direct-stack";
 import { AppStack } from "../../../fixtures/app-stack";
 import { on } from "../../../fixtures/data";
 import { shell, sleeper } from "../../../fixtures/workloads";
-import type { World } from "../../../runner/world";
+import { failing, type World } from "../../../runner/world";
 import { Notes, paste } from "./notes";
 
 const BROKEN = { command: "missing.py" };
-const PICTURE = "printf '\\211PNG\\r\\n'";
+export const PICTURE = "printf '\\211PNG\\r\\n'";
 const LOST_FILES = /no named volume protects|did not get/;
 
 export const server = (more: object = {}) => ({
@@ -19,6 +19,12 @@ export const server = (more: object = {}) => ({
   volumes: { notes: null },
 });
 export const MOUNT = { volumes: ["notes:/notes"] };
+/** Removes `web`, and starts no service that could be `web` under a new name. */
+export const WITHOUT_WEB = { services: { idle: sleeper({ deploy: { replicas: 0 } }) } };
+export const WOULD_DROP = /this release would drop files/;
+export const ignoring = (paths: string) => ({
+  deploy: { labels: { "digitalocean-swarm.ignore-files": paths } },
+});
 
 const ASKING = "--quiet --filter name=digitalocean-swarm-ask-";
 
@@ -47,9 +53,11 @@ async function warnedAndWritten(notes: Notes): Promise<Notes> {
 }
 
 export async function followedAdvice(stack: DirectStack): Promise<void> {
-  const notes = await warnedAndWritten(
-    new Notes(stack, undefined, { update_config: { order: "start-first" } }),
-  );
+  const notes = new Notes(stack, undefined, { update_config: { order: "start-first" } });
+  await stack.deploy(notes.next());
+  await notes.write();
+  notes.follow(await stack.refuses(notes.next(), WOULD_DROP));
+
   const log = await stack.deploy(notes.next());
   assert.match(log, /plan: stop \S+, and copy its \/app\/state into/);
   assert.doesNotMatch(log, LOST_FILES);
@@ -68,7 +76,11 @@ export async function failedRelease(stack: DirectStack): Promise<void> {
 }
 
 export async function databaseBesideCode(stack: DirectStack): Promise<void> {
-  const notes = await warnedAndWritten(new Notes(stack, "/app/db"));
+  const notes = new Notes(stack, "/app/db");
+  await stack.deploy(notes.next());
+  await notes.write();
+  notes.follow(await stack.refuses(notes.next(), WOULD_DROP));
+
   const typo = { deploy: { labels: ["digitalocean-swarm.move-files=/app/bd:/database"] } };
   await stack.refuses(notes.next(typo), /has written nothing there/);
   assert.match(await stack.fails(notes.next(BROKEN)), /The old version of \S+ stays stopped/);
@@ -100,8 +112,8 @@ export async function killedUp({ world, tiedTo }: DirectStack): Promise<void> {
   const next = () => stack.placed(notes.next());
   await app.up(next());
   await notes.write();
-  const { log } = await app.driver.preview(app.config(next()));
-  assert.match(log, /this release drops files: shop_web has a database/);
+  const log = await failing("preview", app.driver.preview(app.config(next())));
+  assert.match(log, /the release is refused[^]*shop_web has a database/);
   notes.follow(log);
 
   const kill = new AbortController();
@@ -208,7 +220,7 @@ export async function anonymousVolume(stack: DirectStack): Promise<void> {
   await restart(0);
   await stack.exec("web", "echo mine >/notes/1");
   assert.match(await restart(2), /was not restarted[^]*anonymous volume[^]*- web-notes:\/notes/);
-  assert.match(await stack.preview(server()), /^this release drops files: .*anonymous volume/m);
+  assert.match(await stack.preview(server()), /^this release would drop files[^]*anonymous volume/m);
   await stack.deploy(server({ ...MOUNT, labels: ["digitalocean-swarm.ignore-files=/bin"] }));
   await restart(0);
   assert.equal(await stack.exec("web", "cat /notes/1"), "mine");
@@ -253,43 +265,25 @@ export async function forcedRestart(stack: DirectStack): Promise<void> {
   await stack.world.onControl(`docker service rm ${stack.name}_web`);
 }
 
-export async function outgoingContainers(stack: DirectStack): Promise<void> {
-  await stack.deploy(server());
-  await upload(stack, "first");
-  const log = await stack.deploy(server({ environment: { RELEASE: 2 } }));
-  assert.match(log, /a stopped container .* what look like uploads .* 4 more times/);
-  assert.match(await savedFiles(stack, log), /^notes\/2027\/first$/m);
-
-  await upload(stack, "second");
-  const removal = await stack.deploy({ services: { renamed: sleeper() } });
-  assert.match(await savedFiles(stack, removal), /^notes\/2027\/second$/m);
-}
-
 /** Makes each check of the container incomplete, with a path that fits into PATH_MAX only inside the container. */
 export const writeUnreadablePath = (stack: DirectStack) =>
   stack.exec("web", `mkdir -p ${`/${"x".repeat(253)}`.repeat(16)}`);
 
 export async function incompleteCheck(stack: DirectStack): Promise<void> {
-  const renamed = { services: { renamed: sleeper() } };
   await stack.deploy(server());
+  await writeUnreadablePath(stack);
+  assert.match(await stack.deploy(server({ environment: { RELEASE: 2 } })), /note: .*File name too long/);
+
   await upload(stack, "first");
   await writeUnreadablePath(stack);
-  const log = await stack.fails(renamed);
-  const download = advised(log, /save the files with `([^`]*)`/);
-  await paste(stack.world, download);
-
-  const { id } = await stack.container("web");
-  await paste(stack.world, advised(log, /would be deleted, but .*File name too long.* run `(.*)`/));
-  await stack.deploy(renamed);
-  await stack.world.eventually(60, "the container's deletion", () => stack.onHost(`! docker inspect ${id}`));
-
-  const archive = advised(download, /([\w.-]+)$/);
-  await assert.rejects(paste(stack.world, download), /No such container/);
-  await paste(stack.world, `tar -tf ${archive} | grep notes/2027/first && rm ${archive}*`);
+  await stack.refuses(server({ environment: { RELEASE: 3 } }), WOULD_DROP);
+  const log = await stack.deploy(WITHOUT_WEB);
+  assert.match(log, /containers may be deleted, but .*File name too long/);
+  assert.match(await savedFiles(stack, log), /^notes\/2027\/first$/m);
 }
 
 /** Downloads each archive that a log names, and unpacks it as the log says. Returns the service's uploads. */
-async function putBack(stack: DirectStack, log: string): Promise<string[]> {
+export async function putBack(stack: DirectStack, log: string): Promise<string[]> {
   const unpack = advised(log, /`(digitalocean-swarm exec [^`]*) <\S+`/);
   for (const [, download, archive] of log.matchAll(/`(digitalocean-swarm ssh [^`]* && mv \S+ (\S+))`/g))
     await paste(stack.world, `${download} && ${unpack} <${archive} && rm ${archive}`);
@@ -299,7 +293,7 @@ async function putBack(stack: DirectStack, log: string): Promise<string[]> {
 export async function uploadsPutBack(stack: DirectStack): Promise<void> {
   await stack.deploy(server());
   await upload(stack, "first");
-  const log = await stack.deploy(server({ environment: { RELEASE: 2 } }));
+  const log = await run(stack.world, `restart --force ${stack.name}_web`);
   await upload(stack, "second");
 
   const volumes = [advised(log, /add `- (\S+)` to the `volumes`/)];
@@ -312,7 +306,7 @@ export async function databasePutBack(stack: DirectStack): Promise<void> {
   const notes = new Notes(stack);
   await stack.deploy(notes.next());
   await notes.write();
-  const log = await stack.deploy(notes.next());
+  const log = await run(stack.world, `restart --force ${stack.name}_web`);
   notes.follow(log);
   await paste(stack.world, advised(log, /`([^`]* volumes import [^`]*)`/));
   await stack.deploy(notes.next());

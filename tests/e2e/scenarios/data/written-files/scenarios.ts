@@ -10,6 +10,7 @@ import { managers, workers } from "../../cluster/configs";
 import * as anonymous from "./anonymous-volumes";
 import * as archives from "./archives";
 import * as copies from "./copies";
+import * as losses from "./losses";
 import { buildNotes, Notes } from "./notes";
 import * as owners from "./owners";
 import * as worker from "./worker";
@@ -40,7 +41,13 @@ export const ON_ANY_NODE = {
   unwritten: copies.unwrittenVolumes,
   regenerated: archives.regeneratedPages,
   forced: copies.forcedRestart,
-  outgoing: copies.outgoingContainers,
+  ignored: losses.givenUp,
+  uncopied: losses.uploadsBesideCode,
+  harmless: losses.nothingThatMatters,
+  renamed: losses.renamedOrRemoved,
+  back: losses.rollbackByCommand,
+  automatic: losses.automaticRollback,
+  removed: losses.removedStack,
   incomplete: copies.incompleteCheck,
   unwritable: owners.unwritableUploads,
   imported: owners.importedUploads,
@@ -51,7 +58,7 @@ export const ON_ANY_NODE = {
 
 export const WRITTEN_FILES: readonly Scenario[] = [
   {
-    name: "files: on one droplet, no file is dropped without a word, and services can use their mounts",
+    name: "files: on one droplet, no release drops files, and services can use their mounts",
     async run(world) {
       await world.ensure(ONE_DROPLET);
       await buildNotes(world);
@@ -68,6 +75,13 @@ export const WRITTEN_FILES: readonly Scenario[] = [
       await manyFiles(world);
       await sideBySide(world, { shop: copies.killedUp });
       await sideBySide(world, { killed: copies.killedScript });
+    },
+  },
+  {
+    name: "files: a node stays until its files outside volumes are safe",
+    async run(world) {
+      await world.ensure(WITH_WORKER);
+      await sideBySide(world, { leaving: stack => losses.removedNode(stack, ONE_DROPLET) });
     },
   },
   {

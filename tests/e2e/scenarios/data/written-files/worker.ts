@@ -8,14 +8,22 @@ import { lose } from "../../../clients/swarm";
 import { type Config, nextGeneration, powerOff, powerOn } from "../../../faults/disaster";
 import { must } from "../../../faults/fault";
 import { withHeartbeat } from "../../../fixtures/heartbeat";
-import { FOREVER, onNode, shell, sleeper } from "../../../fixtures/workloads";
-import { assertNothingTemporary, MOUNT, savedFiles, server, upload, writeUnreadablePath } from "./copies";
+import { FOREVER, onNode, shell } from "../../../fixtures/workloads";
+import {
+  assertNothingTemporary,
+  ignoring,
+  MOUNT,
+  savedFiles,
+  server,
+  upload,
+  WITHOUT_WEB,
+  writeUnreadablePath,
+} from "./copies";
 import { paste } from "./notes";
 
 const HOST_IMAGE = "127.0.0.1:1/digitalocean-swarm-host:1";
 const UPLOAD = /^notes\/2027\/first$/m;
 const ON_MANAGER = onNode("manager-0");
-const WITHOUT_WEB = { services: { other: sleeper(ON_MANAGER) } };
 
 async function deployWithUpload(stack: DirectStack): Promise<void> {
   await stack.deploy(server());
@@ -44,8 +52,6 @@ export async function paused(stack: DirectStack): Promise<void> {
   await set("pause");
   try {
     await stack.refuses(server({ ...MOUNT, ...ON_MANAGER }), /worker-0 is unchecked: .*`pause`/);
-    assert.match(await stack.fails(WITHOUT_WEB), /would be deleted, but worker-0 is unchecked: .*`pause`/);
-    await stack.exec("web", "test -e /notes/2027/first");
     assert.match(await stack.deploy(server(ON_MANAGER)), /note: .*worker-0 is unchecked/);
   } finally {
     await set("active");
@@ -73,13 +79,9 @@ export async function malformedAnswer(stack: DirectStack): Promise<void> {
     );
     await upload(stack, "first");
     await stack.refuses(server(MOUNT), /the node's response is malformed/);
-    assert.match(await stack.fails(WITHOUT_WEB), /would be deleted, but .*the node's response is malformed/);
   });
   await withPython(stack, "echo broken >&2; exit 1", async () => {
-    const log = await stack.fails(WITHOUT_WEB);
-    await stack.exec("web", "test -e /notes/2027/first");
-    await paste(stack.world, advised(log, /the node returned no result .* run `(.*)`/));
-    await stack.deploy(WITHOUT_WEB);
+    assert.match(await stack.deploy(WITHOUT_WEB), /containers may be deleted, .*the node returned no result/);
   });
   await assertNothingTemporary(stack.world);
 }
@@ -137,6 +139,7 @@ export async function updatedAndMoved(stack: DirectStack, cluster: Config): Prom
   await stack.deploy(server({ volumes: ["/anonymous"] }));
   await stack.exec("web", "echo 1 >/anonymous/kept");
   await writeUnreadablePath(stack);
+  await stack.deploy(server({ environment: { RELEASE: 2 }, ...ignoring("/anonymous") }));
   await stack.deploy(server({ environment: { RELEASE: 2 } }));
   await upload(stack, "first");
   await stack.exec("web", "mkdir /previews; echo GIF89a >/previews/1");

@@ -1,0 +1,84 @@
+"""Finds the files outside volumes that would be lost with a node that leaves the swarm."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from functools import partial
+
+from client.inspect import inspect_swarm
+from files.advice import how_to_remove, unchecked, warnings_of
+from files.archives import ARCHIVES
+from files.node_removal import files_of_node
+from files.scan import Scan, scans_of
+from files.scan_targets import all_scan_targets
+from model.swarm import Node
+from nodes import NodeError
+from nodes.call import call_on_node
+from shared.progress import say
+from shared.words import on_node, slug, to_file
+
+MOST_NAMES = 3
+
+
+def files_in_the_way(who: str, node_id: str, leaves_first: bool) -> str:
+    """Returns the end of the error message "NODE stays in the swarm, as ...", or an empty string if the node
+    may leave. An incomplete search keeps no node, so that a broken node can be replaced.
+
+    Call this while the node is active, because the search runs in a task.
+
+    leaves_first: whether the node leaves before its replacement joins, and before stacks are deployed."""
+    swarm = inspect_swarm(who)
+    node = swarm.node(node_id)
+    if not node or not node.is_ready or {node.hostname, node.name} & swarm.may_be_deleted:
+        return ""
+
+    # In the advice, the node's name may already mean its replacement.
+    targets = [
+        replace(target, node=node.hostname)
+        for target in all_scan_targets(swarm)
+        if target.node_id == node_id and "/" not in target.skipped
+    ]
+    try:
+        found = call_on_node(node_id, partial(files_of_node, targets))
+    except NodeError as error:
+        if targets:
+            say(who, f"note: this node's files outside volumes were not checked: {error}")
+        return ""
+
+    scans = scans_of(targets, found.scans)
+    for line in unchecked(scans):
+        say(who, f"note: {line}")
+    lines = [*container_lines(scans, leaves_first), *archive_lines(node, found.archives)]
+    if not lines:
+        return ""
+    return "\n".join(
+        [
+            f"it has files outside named volumes that would be lost with its droplet, {node.hostname}:",
+            *lines,
+            f"Then run `pulumi up` again. To delete all these files instead, add {node.hostname} to the"
+            " cluster's deleteData",
+        ]
+    )
+
+
+def container_lines(scans: Sequence[Scan], leaves_first: bool) -> Iterator[str]:
+    certain = [replace(scan, findings=scan.evidence) for scan in scans if scan.evidence]
+    for warning in warnings_of(certain):
+        yield f"  - {warning.what}. {warning.fix}."
+
+    if stopped := [scan.subject for scan in certain if not scan.subject.is_live]:
+        yield f"Save the stopped containers' files, and then delete them. {how_to_remove(stopped)}."
+    if any(scan.subject.is_live for scan in certain):
+        caveat = " Deploy the volume or the label without the edit that removes this node." * leaves_first
+        yield f"Move a new volume to another node with `digitalocean-swarm volumes move`.{caveat}"
+
+
+def archive_lines(node: Node, names: Sequence[str]) -> Iterator[str]:
+    if names:
+        more = f" and {len(names) - MOST_NAMES} more" if names[MOST_NAMES:] else ""
+        send = on_node(node.hostname, f"sudo tar -c -C {ARCHIVES} .")
+        delete = on_node(node.hostname, f"sudo rm -r {ARCHIVES}")
+        yield (
+            f"  - {ARCHIVES} has the files of former containers ({', '.join(names[:MOST_NAMES])}{more}). To"
+            f" move them to your machine, run `{send} {to_file(slug(f'{node.hostname}-archives.tar'))} &&"
+            f" {delete}`."
+        )

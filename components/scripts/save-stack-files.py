@@ -1,0 +1,28 @@
+"""Saves the databases and uploads that a stack's containers have outside volumes, before remove-stack.sh
+removes the stack. That script may be of another version, so the arguments must stay compatible.
+
+Arguments: the stack, the URN that owns its services, and `refuse` or `warn` for an archive that fails.
+"""
+
+import sys
+
+from client.inspect import poll_stack
+from files.deletion import save_before_deletion
+from files.scan_targets import latest_containers_of, scan_targets_of
+from shared.progress import fail, say
+from shared.service_labels import OWNER_LABEL
+
+
+def main(stack: str, owner: str, on_failure: str) -> None:
+    who = f"stack {stack}"
+    swarm = poll_stack(who, stack)[0]
+    services = [service for service in swarm.services.values() if service.spec.label(OWNER_LABEL) == owner]
+    latest = latest_containers_of(swarm, services)
+    targets = [target for target in scan_targets_of(swarm, services) if target.container in latest]
+
+    errors = save_before_deletion(targets, lambda text: say(who, f"warning: {text}"), on_failure == "refuse")
+    if errors:
+        fail(who, "\n".join(["the stack was not removed.", *errors]))
+
+
+main(*sys.argv[1:4])
