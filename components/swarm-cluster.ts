@@ -21,6 +21,7 @@ import { ifCreated, orLastValue } from "./common/skipped";
 import { warnOfDeletedFirewall } from "./guards/console-changes";
 import { DeletionProtection } from "./guards/deletion-protection";
 import { releaseVolumes } from "./guards/lost-volumes";
+import { CLUSTER_TYPE } from "./guards/renamed-cluster";
 import { followAliases } from "./last-state/components";
 import { STATE_FORMAT } from "./last-state/format";
 import { lastOutput } from "./last-state/outputs";
@@ -114,13 +115,8 @@ export class SwarmCluster extends pulumi.ComponentResource {
     const settings = resolve(name, args);
     const gates = new ClusterGates();
     const resources = new ClusterResources();
-    super(
-      "digitalocean-swarm:index:SwarmCluster",
-      name,
-      {},
-      resources.collect(gates.afterPreflight(followAliases("swarm", opts))),
-    );
-    gates.startPreflight(name, settings, this);
+    super(CLUSTER_TYPE, name, {}, resources.collect(gates.afterPreflight(followAliases("swarm", opts))));
+    gates.startPreflight(name, settings, this, opts?.parent);
     // Log the warnings only after the cluster is registered. If a preflight check refuses the cluster, it never gets a
     // URN, and a warning that waits for that URN would block all later log messages.
     this.urn.apply(() => warnOfArguments(settings, this));

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ExistingCluster } from "../account/existing-cluster";
 import { deferred } from "../common/run";
 import { type PreflightResult, runPreflightChecks } from "../guards/guards";
+import { refuseRenamedCluster } from "../guards/renamed-cluster";
 import type { Wanted } from "../guards/wanted";
 import type { LastCluster } from "../last-state/cluster";
 
@@ -44,8 +45,15 @@ export class ClusterGates {
   }
 
   /** Starts the preflight checks. The promise {@link preflight} resolves if they pass, and rejects if they fail. */
-  public startPreflight(name: string, wanted: Wanted, cluster: pulumi.Resource): void {
-    this.resolvePreflight(runPreflightChecks(name, wanted, { parent: cluster }));
+  public startPreflight(
+    name: string,
+    wanted: Wanted,
+    cluster: pulumi.Resource,
+    parent?: pulumi.Resource,
+  ): void {
+    // The other checks would take a renamed cluster for a new one.
+    const isNameKept = refuseRenamedCluster(cluster, name, parent);
+    this.resolvePreflight(isNameKept.then(() => runPreflightChecks(name, wanted, { parent: cluster })));
   }
 
   /** Resolves {@link deleteDataSaved} as soon as the given Command has run. */

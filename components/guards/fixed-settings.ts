@@ -2,25 +2,12 @@
 import type { ExistingCluster } from "../account/existing-cluster";
 import { raise, UserError, type ValidationError } from "../common/errors";
 import { known } from "../common/run";
-import { lastClusterNames } from "../last-state/last-cluster";
 import type { RunningSettings } from "../last-state/settings";
 import type { Wanted } from "./wanted";
 
-const NEW_CLUSTER_ADVICE =
+export const NEW_CLUSTER_ADVICE =
   'To use a different value, create a cluster in a new stack and migrate to it: see "What cannot change" in docs/operate.md';
 const TAKE_BACK_COMMAND = "`digitalocean-swarm take-back`";
-
-/** @throws UserError if the stack's configuration renames the cluster, which would delete the cluster and its data. */
-export async function refuseClusterRename(name: string): Promise<void> {
-  const names = await lastClusterNames();
-  if (names[0] !== undefined && !names.includes(name))
-    raise("Stack configuration", [
-      {
-        path: "name",
-        reason: `is ${name}, and the running cluster is ${names[0]}. This edit would delete that cluster and its data. Set the name back to ${names[0]}. ${NEW_CLUSTER_ADVICE}`,
-      },
-    ]);
-}
 
 /**
  * Refuses changes to the settings that a running cluster cannot change, such as its region.

@@ -108,10 +108,16 @@ export function formatOf(state: LastState): number {
   return formatIn([state.outputs, ...state.byName<ClusterOutputs>("SwarmCluster").values()]);
 }
 
-/** Returns the names of all fully created clusters in the last state. */
-export function clusterNamesIn(state: LastState): string[] {
-  const clusters = state.all<ClusterOutputs>("SwarmCluster");
-  return clusters.filter(({ outputs }) => outputs.clusterId).map(({ name }) => name);
+/** Returns the URNs of the clusters that were fully created, and that still have a droplet or a volume. */
+export function runningClustersIn(state: LastState): string[] {
+  const isRunning = ({ name, outputs }: LastResource<ClusterOutputs>): boolean => {
+    const { droplets, volumes } = dropletsAndVolumesOf(state, name, outputs.tag);
+    return Boolean(outputs.clusterId) && droplets.size + volumes.size > 0;
+  };
+  return state
+    .all<ClusterOutputs>("SwarmCluster")
+    .filter(isRunning)
+    .map(({ urn }) => urn);
 }
 
 /** Returns the named cluster's droplets, volumes, addresses and settings, as saved in a Pulumi state. */

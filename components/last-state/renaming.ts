@@ -7,7 +7,7 @@ interface UrnParts {
   readonly name: string;
 }
 
-function partsOf(urn: string): UrnParts {
+export function partsOf(urn: string): UrnParts {
   const parts = urn.split("::");
   return { path: parts.slice(0, 3).join("::"), name: parts.slice(3).join("::") };
 }

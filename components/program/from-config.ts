@@ -4,7 +4,7 @@ import { outputsOf } from "../cluster/outputs";
 import { CLUSTER_REPOSITORY } from "../common/image-store";
 import { skipUnusedTraces } from "../common/stack-traces";
 import { addApplyToDockerApi, toCurrentArgs } from "../compatibility/released-programs";
-import { refuseClusterRename } from "../guards/fixed-settings";
+import { refuseRenameInConfig } from "../guards/renamed-cluster";
 import { refuseNewerState } from "../guards/state-format";
 import { STATE_FORMAT } from "../last-state/format";
 import { hadImageStore } from "../last-state/image-store";
@@ -57,7 +57,7 @@ export async function swarmFromConfig(options: ProgramOptions = {}): Promise<Rec
   void pendingCommands();
 
   const config = readConfig();
-  await refuseClusterRename(config.name);
+  await refuseRenameInConfig(config.name);
   const cluster = new SwarmCluster(config.name, {
     ...((await needsImageStore(config)) && { imageStore: true }),
     ...toCurrentArgs(config.args),

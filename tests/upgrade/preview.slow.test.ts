@@ -1,15 +1,13 @@
-import { createHmac } from "node:crypto";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
 import { STATE_FORMAT } from "../../components/last-state/format";
-import { CliDriver, CLUSTER } from "../../lab/drivers/cli";
+import { CLUSTER } from "../../lab/drivers/cli";
 import { needing } from "../needs";
 import { withEditedScripts } from "./edited-scripts";
-import { KEPT_STACK, type KeptState, keptStates } from "./kept-state";
+import { onKeptState, type Resource } from "./kept-stack";
+import { type KeptState, keptStates } from "./kept-state";
 import { isBefore, programFor, type Version } from "./released-program";
 
 const test = needing("pulumi");
@@ -61,104 +59,12 @@ const GONE = [
   ...["ca-rotation", "manager-token-rotated", "members", "worker-token-rotated"],
 ];
 
-/** The fields of a state's resources that these tests use. */
-interface Resource {
-  readonly urn: string;
-  readonly type: string;
-  readonly inputs?: Readonly<Record<string, unknown>>;
-  readonly outputs: Readonly<Record<string, unknown>>;
-}
-/** The state's resources, from which a preview's questions about VPCs and droplets are answered. */
+/** The resources of the state that was last previewed. */
 let resources: readonly Resource[] = [];
-const outputsOf = (type: string) =>
-  resources.filter(resource => resource.type.endsWith(`:${type}`)).map(({ outputs }) => outputs);
-const DEFAULT_VPC = {
-  name: "default-fra1",
-  region: "fra1",
-  ip_range: "10.114.0.0/20",
-  default: true,
-};
-function answer(url: string): object | undefined {
-  const own = outputsOf("Vpc").map(({ ipRange, ...vpc }) => ({ ...vpc, ip_range: ipRange }));
-  // If the cluster has no VPC of its own, its droplets are in the default one.
-  const id = own.length > 0 ? "default" : outputsOf("Droplet")[0]?.vpcUuid;
-  const vpcs = [{ ...DEFAULT_VPC, id }, ...own] as { id: string }[];
-  const droplets = outputsOf("Droplet").map(({ id, name, tags, vpcUuid, volumeIds }) => ({
-    id: Number(id),
-    name,
-    tags,
-    vpc_uuid: vpcUuid,
-    volume_ids: volumeIds,
-    status: "active",
-    networks: { v4: [], v6: [] },
-    region: { slug: "fra1" },
-    size: { slug: "s-1vcpu-2gb" },
-    image: { slug: "ubuntu-24-04-x64" },
-  }));
-  const path = new URL(url, "http://here").pathname;
-  if (path === "/v2/vpcs") return { vpcs };
-  if (path === "/v2/droplets") return { droplets };
-  return path.startsWith("/v2/vpcs/") ? { vpc: vpcs.find(vpc => path.endsWith(vpc.id)) } : undefined;
-}
-const api = createServer(({ url = "" }, response) => {
-  const found = answer(url);
-  response.writeHead(found ? 200 : 404).end(JSON.stringify(found ?? { id: "not_found", message: url }));
-});
-beforeAll(() => new Promise<void>(resolve => api.listen(0, "127.0.0.1", resolve)));
-afterAll(() => void api.close());
 
 let dir = "";
-beforeEach(() => {
-  // The states were made with the driver's own passphrase.
-  delete process.env.PULUMI_CONFIG_PASSPHRASE;
-  dir = mkdtempSync(path.join(tmpdir(), "upgrade-"));
-});
+beforeEach(() => void (dir = mkdtempSync(path.join(tmpdir(), "upgrade-"))));
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
-
-/** The keys of a deployment's input that its version does not cover. */
-const NO_TRIGGERS = [
-  "release",
-  "plain",
-  "built",
-  "sources",
-  "filled",
-  "nested",
-  "uploaded",
-  "folders",
-  "earlier_mounts",
-  "new_mounts",
-  "shown",
-  "setting_prefix",
-  "address",
-  "http_ranges",
-  "origin",
-  "was_deployed",
-];
-/** The contents of a stack's configs, or their versions. No kept stack has secrets. */
-interface ByKind {
-  readonly configs: Readonly<Record<string, string>>;
-}
-
-/** Returns a state as text, in which what is derived from a secret fits the secret's stand-in. */
-function fitted(kept: KeptState): string {
-  const all = (kept.state.deployment as { resources: Resource[] }).resources;
-  const plain = (secret: unknown) => JSON.parse((secret as { plaintext: string }).plaintext) as string;
-  const { sshPrivateKey, unlockKey } = all.find(({ type }) => type === "pulumi:pulumi:Stack")?.outputs ?? {};
-  let text = JSON.stringify(kept);
-  if (unlockKey) text = text.replaceAll(new RegExp(`${plain(unlockKey)}\\b`, "g"), "SWMKEY-$&");
-  for (const { inputs = {} } of all.filter(({ urn }) => urn.endsWith("-stack-deploy"))) {
-    const fit = (version: string, value: unknown) => {
-      const hmac = createHmac("sha256", plain(sshPrivateKey)).update(JSON.stringify(value));
-      text = text.replaceAll(version, hmac.digest("hex").slice(0, version.length));
-    };
-    const [, { versions }, attempt] = inputs.triggers as [unknown, { versions: ByKind }, string];
-    const sent = JSON.parse(plain(inputs.stdin)) as { contents: ByKind };
-    const asked = Object.entries(sent).filter(([key]) => !NO_TRIGGERS.includes(key));
-    fit(attempt.replace(/ .*/, ""), JSON.stringify(Object.fromEntries(asked)));
-    for (const [name, version] of Object.entries(versions.configs)) fit(version, sent.contents.configs[name]);
-  }
-  return text;
-}
 
 /**
  * Returns the steps of a preview: the resources' names by operation, without the cluster's name as a prefix.
@@ -166,20 +72,11 @@ function fitted(kept: KeptState): string {
  * @param folder - A copy of the program to run instead of this repository's.
  */
 async function preview(kept: KeptState, folder?: string): Promise<Record<string, string[]>> {
-  const lab = kept.config["digitalocean:apiEndpoint"] as string;
-  const here = `http://127.0.0.1:${(api.address() as AddressInfo).port}`;
-  // The state has the API's address, too.
-  const { config, state } = JSON.parse(fitted(kept).replaceAll(lab, here)) as KeptState;
-  ({ resources } = state.deployment as { resources: Resource[] });
-  const driver = new CliDriver(path.join(dir, "stack"), KEPT_STACK, {
-    ...CLUSTER,
-    main: programFor(config, folder),
-  });
-  await driver.importState(state);
-  // The hosts of a kept state are gone.
-  writeFileSync(path.join(dir, "ssh"), "#!/bin/sh\nexit 255\n", { mode: 0o755 });
-  const env = { PATH: [dir, process.env.PATH].join(path.delimiter) };
-  const { steps, log } = await driver.preview(config, { env });
+  ({ resources } = kept.state.deployment as { resources: Resource[] });
+  const project = { ...CLUSTER, main: programFor(kept.config, folder) };
+  const { steps, log } = await onKeptState(kept, project, (driver, config, env) =>
+    driver.preview(config, { env }),
+  );
   expect(log).not.toContain("this release");
 
   const names: Record<string, string[]> = {};

@@ -158,10 +158,71 @@ test("a renamed cluster guards a pool that has the name of another cluster", asy
   await expect(up(() => [renamed({ workers: {} }), sibling()], last)).rejects.toThrow(/db-0-data/);
 });
 
-test("an alias that Pulumi would not match is not followed", async () => {
-  const last = await up(() => new SwarmCluster("old", ARGS));
-  await up(() => new SwarmCluster("new", ARGS, { parent: group("all"), aliases: [{ name: "old" }] }), last);
-  expect((await lastCluster("new")).droplets.size).toBe(0);
+describe("without an alias that Pulumi would match", () => {
+  const OLD_IN_GROUP = `${ROOT}team:index:Group$digitalocean-swarm:index:SwarmCluster::old`;
+  const cluster = (name: string, opts?: Options) => new SwarmCluster(name, ARGS, opts);
+
+  test.each<[string, () => unknown, (opts?: Options) => unknown, string, pulumi.Alias | string]>([
+    ["renamed", () => cluster("old"), opts => cluster("new", opts), '{ name: "old" }', { name: "old" }],
+    [
+      "moved into a component",
+      () => cluster("old"),
+      opts => cluster("old", { parent: group("all"), ...opts }),
+      '{ name: "old", parent: pulumi.rootStackResource }',
+      { name: "old", parent: pulumi.rootStackResource },
+    ],
+    [
+      "moved, with an alias for the name only",
+      () => cluster("old"),
+      opts => cluster("new", { parent: group("all"), aliases: [{ name: "old" }], ...opts }),
+      '{ name: "old", parent: pulumi.rootStackResource }',
+      { name: "old", parent: pulumi.rootStackResource },
+    ],
+    [
+      "moved out of a component",
+      () => cluster("old", { parent: group("all") }),
+      opts => cluster("old", opts),
+      `"${OLD_IN_GROUP}"`,
+      OLD_IN_GROUP,
+    ],
+    [
+      "renamed beside another cluster",
+      () => [cluster("old-eu"), cluster("old")],
+      opts => [cluster("new", opts), cluster("old-eu")],
+      '{ name: "old" }',
+      { name: "old" },
+    ],
+  ])(
+    "a cluster that is %s is refused, and the advised alias keeps it",
+    async (_, before, now, text, alias) => {
+      const last = await up(before);
+      await expect(up(now, last)).rejects.toThrow(`the option \`aliases: [${text}]\``);
+      const next = await up(() => now({ aliases: [alias] }), last);
+      expect(deleted(last, next)).toEqual([]);
+    },
+  );
+
+  test("a cluster can be added before or after a running cluster, and a cluster can be removed", async () => {
+    const last = await up(() => cluster("old"));
+    const both = await up(() => [cluster("old-eu"), cluster("old")], last);
+    expect(deleted(last, both)).toEqual([]);
+    expect(deleted(last, await up(() => cluster("old-eu", { dependsOn: cluster("old") }), last))).toEqual([]);
+    expect(deleted(both, await up(() => cluster("old-eu"), both))).toContainEqual(
+      expect.stringMatching(/Droplet::old-db-0$/),
+    );
+  });
+
+  test("a cluster can move between two parents of one type, which its URN does not tell apart", async () => {
+    const last = await up(() => cluster("old", { parent: group("one") }));
+    expect(deleted(last, await up(() => cluster("old", { parent: group("other") }), last))).toEqual([]);
+  });
+
+  test("a cluster that has no droplet and no volume left can get a new name", async () => {
+    const old = await up(() => cluster("old"));
+    const kept = Object.entries(old.state).filter(([urn]) => !/:(Droplet|Volume)::/.test(urn));
+    const next = await up(() => cluster("new"), { ...old, state: Object.fromEntries(kept) });
+    expect(next.claimed).toContainEqual(expect.stringMatching(/Droplet::new-db-0$/));
+  });
 });
 
 test("a renamed cluster must keep the prefix of its backups", async () => {

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmClusterArgs } from "../../../components";
-import { refuseClusterRename } from "../../../components/guards/fixed-settings";
+import { refuseRenameInConfig } from "../../../components/guards/renamed-cluster";
 import { STATE_FORMAT } from "../../../components/last-state/format";
 import { REPLACED_DROPLETS } from "../../../components/nodes/node";
 import { keptStates } from "../../upgrade/kept-state";
@@ -115,12 +115,12 @@ describe("fixed settings", () => {
 
   test("the configuration's name is that of a cluster which an `up` has completed", async () => {
     await startRecording({ answers: after(await sharedCluster(ONE_NODE)) });
-    await refuseClusterRename("demo");
-    await expect(refuseClusterRename("prod")).rejects.toThrow(
+    await refuseRenameInConfig("demo");
+    await expect(refuseRenameInConfig("prod")).rejects.toThrow(
       "name: is prod, and the running cluster is demo",
     );
     await startRecording();
-    await refuseClusterRename("prod");
+    await refuseRenameInConfig("prod");
   });
 
   test("a cluster notes the state's format, and any program refuses a newer one", async () => {
