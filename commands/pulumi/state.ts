@@ -18,6 +18,8 @@ export interface StateResource {
   readonly delete?: boolean;
   /** Whether Pulumi only reads the resource, and never deletes it. */
   readonly external?: boolean;
+  /** Whether the resource stays in the account when Pulumi removes it. */
+  readonly retainOnDelete?: boolean;
   readonly inputs?: Readonly<Record<string, unknown>>;
   readonly outputs?: Readonly<Record<string, unknown>>;
 }

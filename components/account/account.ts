@@ -112,7 +112,7 @@ export class Account {
   }
 
   /** Lists the DNS records of a zone. @throws UserError */
-  public async records(zone: string): Promise<{ name: string; type: string }[]> {
+  public async records(zone: string): Promise<{ id: number; name: string; type: string; value: string }[]> {
     return (await requiredQuery(digitalocean.getRecords({ domain: zone }, this.opts))).records;
   }
 

@@ -45,7 +45,7 @@ export interface SwarmIngressArgs {
   readonly loadBalancer?: boolean;
   /**
    * Where the domain's DNS is hosted. With `elsewhere`, you create the records yourself, and `pulumi up` prints the
-   * records that you need.
+   * records that you need. The records that the ingress has already created then stay, and are yours.
    * @default "digitalocean"
    */
   readonly dns?: Dns;

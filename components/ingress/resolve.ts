@@ -41,7 +41,8 @@ export function resolveIngress(args: SwarmIngressArgs, reader: Reader): IngressS
   const seen = new Set<string>();
   const domains = [...paths].map(([domain, path]) => {
     const fullNames = records.map(record => (record === "@" ? domain : `${record}.${domain}`));
-    return { domain, path, names: fullNames.filter(name => !seen.has(name) && seen.add(name)) };
+    const names = fullNames.filter(name => !seen.has(name) && seen.add(name));
+    return { domain, path, names, adviceIfElsewhere: adviceIfElsewhere(args, paths.size) };
   });
   const names =
     loadBalancer && !args.certificate ? certificateNames([...paths.keys()], [...seen]) : undefined;
@@ -60,6 +61,19 @@ export function resolveIngress(args: SwarmIngressArgs, reader: Reader): IngressS
     certificateNames: names,
     timeoutSeconds: timeoutSeconds ?? LONGEST_TIMEOUT,
   };
+}
+
+/** Returns the advice for a domain that another provider hosts. `dns` applies to all domains, so it suits only a single domain. */
+function adviceIfElsewhere(
+  { loadBalancer = true, certificate }: SwarmIngressArgs,
+  domainCount: number,
+): string {
+  const edit = domainCount > 1 ? "leave this name out of the ingress" : "set `dns: elsewhere`";
+  const certificateAdvice = loadBalancer
+    ? "The load balancer then needs a `certificate` of your own that covers all your names"
+    : "The proxy still gets a certificate for each name in `x-ports`";
+  const advice = `${edit}, and point its A record there to the ingress's address`;
+  return certificate === undefined ? `${advice}. ${certificateAdvice}` : advice;
 }
 
 /** Maps each domain to the path of the argument that lists it, such as `domains[0]`. */

@@ -8,7 +8,7 @@ import { Reader } from "../common/reader";
 import { deferred, known } from "../common/run";
 import { orLastValue, wasSkipped } from "../common/skipped";
 import { followAliases, formerNameOf } from "../last-state/components";
-import { balancerWithoutProxyProtocol } from "../last-state/ingress";
+import { balancerWithoutProxyProtocol, lastBalancerAddress } from "../last-state/ingress";
 import { lastOutput } from "../last-state/outputs";
 import { type AccessOutput, registerIngressAccess, withProgramCluster } from "../ssh/access";
 import { proxyStacks, registerIngress } from "../stack/program-ingress";
@@ -17,6 +17,7 @@ import { INGRESS, type SwarmIngressArgs } from "./args";
 import { addressOf, makeBalancer } from "./balancer";
 import { makeCertificate } from "./certificate";
 import { checkNameServers, makeRecords, zoneOf } from "./dns";
+import { recordsInUse, releaseRecords } from "./former-records";
 import { BEHIND_BALANCER, type Form, proxyFile } from "./proxy";
 import { resolveIngress } from "./resolve";
 import { checkedSiteOf, type Site } from "./site";
@@ -58,12 +59,13 @@ export class SwarmIngress extends pulumi.ComponentResource {
     const site = checkedSiteOf(args.cluster, hasBalancer, reader.errorPrefix);
 
     // Find each domain's DNS zone, and check the zones' name servers.
+    const currentAddress = hasBalancer ? lastBalancerAddress(name) : known(site.controlAddress);
     const zones = (hasDns ? domains : []).map(wanted => ({
       ...wanted,
-      zone: pulumi.output(zoneOf(owner, wanted)),
+      zone: zoneOf(owner, wanted, currentAddress),
     }));
     const checkedZones = pulumi
-      .all(zones.map(({ zone }) => zone))
+      .all(zones.map(({ zone }) => pulumi.output(zone).name))
       .apply(zoneNames => Promise.all([...new Set(zoneNames)].map(zone => checkNameServers(zone, this))));
 
     // The load balancer is normally created before the proxy. But an existing load balancer without the PROXY protocol must
@@ -88,17 +90,37 @@ export class SwarmIngress extends pulumi.ComponentResource {
     const firewallCreated = known(firewall.id);
 
     // Create the DNS records. If this update turns the load balancer on or off, they wait for the proxy to switch.
-    const recordDependencies = switchOf(name, site.controlAddress, balancerAddress).then(async change => {
-      if (!change || (balancer && (await wasSkipped(balancer)))) return [];
-      void log.warn(switchWarning(change, hasDns, parsedArgs.letsEncrypt?.retrySeconds), this);
-      const deployment = { ready: Promise.all([known(args.cluster), firewallCreated]), ended: proxyDeployed };
-      return hasDns ? untilProxySwitches(change, deployment, this) : [];
-    });
+    const recordDependencies = switchOf(name, hasDns, site.controlAddress, balancerAddress).then(
+      async change => {
+        if (!change || (balancer && (await wasSkipped(balancer)))) return [];
+        void log.warn(switchWarning(change, hasDns, parsedArgs.letsEncrypt?.retrySeconds), this);
+        const deployment = {
+          ready: Promise.all([known(args.cluster), firewallCreated]),
+          ended: proxyDeployed,
+        };
+        return hasDns ? untilProxySwitches(change, deployment, this) : [];
+      },
+    );
 
     const records = zones.flatMap(({ names, zone }) =>
       makeRecords(owner, names, zone, wantedAddress, recordDependencies),
     );
-    if (!hasDns) this.logRecords(domains.flatMap(({ names }) => names));
+    const recordNames = domains.flatMap(({ names }) => names);
+    if (!hasDns) this.logRecords(recordNames);
+
+    // Keep the records that the arguments no longer ask for, but that visitors may still need.
+    const formerRecordsKept = hasDns
+      ? recordsInUse(owner, recordNames).then(kept => {
+          for (const { fullName, zone } of kept)
+            makeRecords(
+              owner,
+              [fullName],
+              Promise.resolve({ name: zone }),
+              wantedAddress,
+              recordDependencies,
+            );
+        })
+      : releaseRecords(owner);
 
     // The proxy gives up its old ports only once the new ones are open.
     const address = pulumi.output(
@@ -120,7 +142,9 @@ export class SwarmIngress extends pulumi.ComponentResource {
 
     // Resolve `access` once the proxy, the firewall and the DNS records exist.
     const resourcesCreated = Promise.all(
-      [proxy.services, firewall.id, ...records.map(({ id }) => id)].map(output => known<unknown>(output)),
+      [proxy.services, firewall.id, formerRecordsKept, ...records.map(({ id }) => id)].map(output =>
+        known<unknown>(output),
+      ),
     );
     this.access = pulumi
       .secret(pulumi.all([args.cluster, resourcesCreated]))

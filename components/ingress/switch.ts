@@ -28,12 +28,13 @@ export interface Switch {
  */
 export async function switchOf(
   ingress: string,
+  hasDns: boolean,
   controlAddress: pulumi.Output<string>,
   balancerAddress?: pulumi.Output<string>,
 ): Promise<Switch | undefined> {
   // Find the address that the sites would have had with the opposite value of `loadBalancer`.
   const oldAddress = await (balancerAddress ? known(controlAddress) : lastBalancerAddress(ingress));
-  if (!oldAddress || !(await publishedAddresses()).includes(oldAddress)) return undefined;
+  if (!oldAddress || !(await publishedAddresses(hasDns)).includes(oldAddress)) return undefined;
   return { turnsOn: balancerAddress !== undefined, balancerAddress: balancerAddress ?? oldAddress };
 }
 

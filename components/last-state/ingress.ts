@@ -1,16 +1,49 @@
 /** Extracts facts about an ingress from the Pulumi state saved by the last update. */
+import { type LastLogin, stacksIn } from "./commands";
 import { lastStateOf } from "./components";
 import { lastState } from "./read";
 
-/** Returns the zone of each DNS record, keyed by Pulumi resource name; `undefined` if the state cannot be read. */
-export async function zonesOfRecords(
-  ingress: string,
-): Promise<ReadonlyMap<string, string | undefined> | undefined> {
+/** An A record in the last state. */
+export interface LastRecord {
+  /** The Pulumi resource name. */
+  readonly resource: string;
+  readonly zone: string;
+  /** The name within the zone, such as `@` or `shop`. */
+  readonly name: string;
+  readonly fullName: string;
+  readonly value: string;
+  readonly ttl?: number;
+}
+
+/** Returns the DNS records of all ingresses, as this ingress sees them; `undefined` if the state cannot be read. */
+export async function lastRecords(ingress: string): Promise<LastRecord[] | undefined> {
   const state = await lastStateOf("ingress", ingress);
-  const records = [...state.byName<{ domain: string }>("DnsRecord")];
-  return state.readError === undefined
-    ? new Map(records.map(([name, { domain }]) => [name, domain]))
-    : undefined;
+  if (state.readError !== undefined) return undefined;
+
+  return state
+    .all<{ domain: string; name: string; value: string; ttl: number }>("DnsRecord")
+    .map(({ name: resource, outputs: { domain: zone = "", name = "", value = "", ttl } }) => {
+      const fullName = name === "@" ? zone : `${name}.${zone}`;
+      return { resource, zone, name, fullName, value, ttl };
+    });
+}
+
+/** Returns whether a DNS record belongs to any resource in the last state, even a resource of the user's own. */
+export const isManagedRecord = async (id: number): Promise<boolean> => (await lastState()).hasId(String(id));
+
+/** Returns the login of the ingress's cluster, and the URLs that the stacks on that cluster had after the last update. */
+export async function lastServed(ingress: string): Promise<{ login?: LastLogin; urls: string[] }> {
+  const state = await lastStateOf("ingress", ingress);
+  const stacks = stacksIn(state);
+  // The proxy's stack has the name of its ingress.
+  const login = stacks.find(({ namePrefix }) => namePrefix === ingress)?.login;
+
+  const outputs = state.byName<{ services: readonly { urls?: string[] }[] }>("SwarmStack");
+  const urls = stacks
+    .filter(stack => !login || stack.login?.hostKey === login.hostKey)
+    .flatMap(({ namePrefix }) => outputs.get(namePrefix)?.services ?? [])
+    .flatMap(service => service.urls ?? []);
+  return { login, urls };
 }
 
 /** The outputs of a certificate. */
@@ -38,11 +71,15 @@ export async function lastBalancerAddress(ingress: string): Promise<string | und
   return (await lastStateOf("ingress", ingress)).byName<{ ip: string }>("LoadBalancer").get(ingress)?.ip;
 }
 
-/** Returns the addresses that any ingress has in its DNS records or in its output. These can differ after a failed update. */
-export async function publishedAddresses(): Promise<string[]> {
+/**
+ * Returns the addresses that any ingress has in its DNS records or in its output. These can differ after a failed update.
+ * @param hasDns - If false, the records do not count, because Pulumi no longer updates them.
+ */
+export async function publishedAddresses(hasDns: boolean): Promise<string[]> {
   const state = await lastState();
+  const records = hasDns ? state.all<{ value: string }>("DnsRecord") : [];
   return [
-    ...state.all<{ value: string }>("DnsRecord").flatMap(({ outputs }) => outputs.value ?? []),
+    ...records.flatMap(({ outputs }) => outputs.value ?? []),
     ...state.all<{ address: string }>("SwarmIngress").flatMap(({ outputs }) => outputs.address ?? []),
   ];
 }

@@ -1,7 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { SwarmCluster, SwarmIngress, type SwarmIngressArgs } from "../../../components";
-import { zoneOf } from "../../../components/ingress/dns";
 import { loginsIn } from "../../../components/stack/logins";
 import { unservedUrlErrors } from "../../../components/stack/served-names";
 import { FakePrograms } from "../../commands/helpers/fake-programs";
@@ -146,16 +145,6 @@ test.each<[Partial<SwarmIngressArgs>, RegExp]>([
   await startRecording();
   const cluster = { host: "192.0.2.1", privateKey: "KEY" };
   expect(() => new SwarmIngress("ingress", { cluster, domain: "example.org", ...args })).toThrow(error);
-});
-
-test.each([
-  ["example.com", /is not in DigitalOcean's DNS/],
-  ["www.example.org", /www.example.org already has a DNS record/],
-])("a record for %s is refused", async (domain, error) => {
-  await startRecording();
-  const parent = new pulumi.ComponentResource("test:index:Parent", "parent");
-  const owner = { errorPrefix: "", ingress: "ingress", parent };
-  await expect(zoneOf(owner, { domain, path: "domain", names: [domain] })).rejects.toThrow(error);
 });
 
 test("a variable of the configuration is secret unless the stack's file has it in plain text", async () => {

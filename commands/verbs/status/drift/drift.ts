@@ -16,6 +16,7 @@ import { compareClusterFirewall, compareIngressFirewall } from "./firewall";
 type Part = "firewall" | "ingress";
 
 const FIREWALL = "digitalocean:index/firewall:Firewall";
+const DNS_RECORD = "digitalocean:index/dnsRecord:DnsRecord";
 
 /** The comparison of each resource type. The state has the outputs that each comparison declares. */
 const COMPARISONS: Readonly<Record<Part, Readonly<Record<string, Comparison<never>>>>> = {
@@ -24,7 +25,7 @@ const COMPARISONS: Readonly<Record<Part, Readonly<Record<string, Comparison<neve
     [FIREWALL]: compareIngressFirewall,
     "digitalocean:index/loadBalancer:LoadBalancer": compareBalancer,
     "digitalocean:index/certificate:Certificate": compareCertificate,
-    "digitalocean:index/dnsRecord:DnsRecord": compareRecord,
+    [DNS_RECORD]: compareRecord,
   },
 };
 
@@ -109,6 +110,8 @@ function managedResources(cluster: Cluster, state: readonly StateResource[]): Ma
 
   const managed = state
     .filter(resource => resource.type.startsWith("digitalocean:") && !resource.delete)
+    // After a change to `dns: elsewhere`, the records are the user's.
+    .filter(({ type, retainOnDelete }) => !(type === DNS_RECORD && retainOnDelete))
     .flatMap(resource => {
       const parent = state.find(({ urn }) => urn === resource.parent);
       const part = parent && partManagedBy(parent, cluster, component?.urn);

@@ -18,8 +18,8 @@ import { lastOfItsCluster, needsRelease, type Scenario } from "../../runner/scen
 import { failing, type World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 import { casesOf, casesWithTraffic } from "./cases";
+import { editsRecords, OTHER, recordsWith } from "./records";
 
-const OTHER = "example.net";
 const SLOW_SECONDS = 90;
 
 const stackOf = (services: object) => ({ compose: JSON.stringify(fileOf(services)) });
@@ -38,7 +38,9 @@ function withDomains(name: string, run: Scenario["run"]): Scenario {
       for (const domain of [DOMAIN, OTHER])
         await world.selection.once(domain, () => ask(world, "POST", "domains", { name: domain }));
       await run(world);
+      const address = world.output("ingressAddress");
       await world.destroy();
+      assert.deepEqual(await recordsWith(world, address), {});
       for (const domain of [DOMAIN, OTHER]) await ask(world, "DELETE", `domains/${domain}`);
     },
   });
@@ -128,6 +130,7 @@ async function withoutBalancer(world: World, outside: Outside): Promise<void> {
     );
   await world.inside(world.node("worker-0"), "systemd-run busybox httpd -f -p 80");
   assert.deepEqual(await Promise.all(world.nodes.map(opens)), [true, false]);
+  await editsRecords(world, config, env);
 
   // The proxy's tag gets a patch release in a private registry.
   const [manager = assert.fail()] = world.nodes;

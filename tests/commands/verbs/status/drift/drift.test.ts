@@ -161,6 +161,14 @@ test.each<[string, Edit]>([
     set(BALANCER, { droplet_ids: [7], size_unit: 2 }),
   ],
   ["the load balancer still has the ID from before a renewal", respond(CERTIFICATE, 404)],
+  [
+    "the domain is deleted after a change to `dns: elsewhere`",
+    account => {
+      for (const resource of account.state.filter(({ type }) => type.endsWith(":DnsRecord")))
+        Object.assign(resource, { retainOnDelete: true });
+      respond(RECORDS, 404)(account);
+    },
+  ],
   ["the certificate is being renewed", set(CERTIFICATE, { state: "pending" })],
   [
     "a record was created again with its address",
