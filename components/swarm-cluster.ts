@@ -21,6 +21,7 @@ import { ifCreated, orLastValue } from "./common/skipped";
 import { warnOfDeletedFirewall } from "./guards/console-changes";
 import { DeletionProtection } from "./guards/deletion-protection";
 import { releaseVolumes } from "./guards/lost-volumes";
+import { restoreRemovedTag } from "./guards/removed-tag";
 import { CLUSTER_TYPE } from "./guards/renamed-cluster";
 import { followAliases } from "./last-state/components";
 import { STATE_FORMAT } from "./last-state/format";
@@ -258,6 +259,7 @@ function createNetwork({ name, settings, gates, child }: ClusterContext, userTag
   );
 
   void warnOfDeletedFirewall(network.firewall, gates.last);
+  void gates.found.then(found => restoreRemovedTag(network.tag, found));
   return network;
 }
 

@@ -5,7 +5,7 @@ import { text as readText } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type { AccountDroplet } from "../../components/account/checks";
-import { RENEW_TOKEN, TOKEN_EXPIRED } from "../../components/account/token";
+import { API_URL, RENEW_TOKEN, TOKEN_EXPIRED } from "../../components/account/token";
 import { CommandFailed, messageOf } from "./process";
 
 /** A response of the API, which may be an error response. */
@@ -71,7 +71,7 @@ export class Api {
   /** @param endpoint - The URL of the API. */
   public constructor(
     private readonly token: string,
-    public readonly endpoint = "https://api.digitalocean.com",
+    public readonly endpoint = API_URL,
     private readonly limits?: ApiLimits,
   ) {
     this.deadline = performance.now() + (limits?.seconds ?? Infinity) * 1000;

@@ -1,7 +1,7 @@
 /** Detects and reports changes made outside of Pulumi, in DigitalOcean's control panel or through its API. */
 import type * as digitalocean from "@pulumi/digitalocean";
 
-import { otherVpcProblem, removedTagMessage } from "../account/checks";
+import { otherVpcProblem } from "../account/checks";
 import type { ExistingCluster } from "../account/existing-cluster";
 import { UserError } from "../common/errors";
 import { log } from "../common/log";
@@ -14,15 +14,10 @@ import { lookUpNode, type WantedNode } from "../nodes/node";
 import { namesInDeleteData, volumeNames } from "../nodes/volumes";
 import type { Wanted } from "./wanted";
 
-/** Warns of droplets that have lost the cluster's tag, or that are in another VPC than the first manager. */
+/** Warns of droplets that are in another VPC than the first manager. */
 export function warnOfDroplets(existingCluster: ExistingCluster): void {
   const ids = new Set([...existingCluster.last.droplets.values()].map(({ id }) => id));
   const droplets = existingCluster.droplets().filter(({ id }) => ids.has(id));
-  const { tag } = existingCluster.last;
-  const untagged = droplets.filter(({ tags }) => tag && !tags.includes(tag)).map(({ name }) => name);
-  if (untagged.length > 0)
-    void log.warn(`${removedTagMessage(String(tag), untagged)}. \`pulumi up --refresh\` restores the tag`);
-
   for (const { name } of droplets.filter(({ vpcId }) => vpcId !== droplets[0]?.vpcId)) {
     const { what, todo } = otherVpcProblem(name);
     void log.warn(`${what}. ${todo}`);

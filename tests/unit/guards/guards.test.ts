@@ -242,7 +242,9 @@ describe("the console", () => {
     [{ vpcUuid: "another" }, /demo-db-0\S+ is in a different VPC/],
   ])("a droplet with %j is named", async (changes, warning) => {
     const world = await sharedCluster(db());
-    const { warnings } = await guarded(db(), { ...after(world), ...listing(world, "db", changes) });
+    const { warnings } = await makeCluster(db(), {
+      answers: { ...after(world), ...listing(world, "db", changes) },
+    });
     expect(warnings).toEqual([expect.stringMatching(warning)]);
   });
 

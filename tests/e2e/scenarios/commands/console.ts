@@ -41,6 +41,7 @@ export const CONSOLE: readonly Scenario[] = [
       await world.up(cluster());
       await write(world, "shop_db");
       await reservedIpIsDeletedAndMoved(world);
+      await tagIsRemoved(world, cluster());
       await firewallAndTagAreDeleted(world);
       await volumeIsDetached(world);
       await volumeIsDeleted(world);
@@ -72,6 +73,22 @@ async function reservedIpIsDeletedAndMoved(world: World): Promise<void> {
   assert.equal(world.output("controlEndpoint"), second);
   await isWell(world);
   await hasFile(world, "shop_db");
+}
+
+async function tagIsRemoved(world: World, config: Parameters<World["up"]>[0]): Promise<void> {
+  const tag = world.output("tag");
+  const id = String((await world.lab.droplets()).at(-1)?.id);
+  const hasTag = async () =>
+    (await ask<{ droplet: { tags: string[] } }>(world, "GET", `droplets/${id}`)).droplet.tags.includes(tag);
+  await ask(world, "DELETE", `tags/${tag}/resources`, {
+    resources: [{ resource_id: id, resource_type: "droplet" }],
+  });
+
+  assert.match((await world.driver.preview(world.config(config))).log, /This `up` restores the tag/);
+  assert.equal(await hasTag(), false);
+  assert.match((await world.up(config)).log, /The tag was restored/);
+  assert.equal(await hasTag(), true);
+  await isWell(world);
 }
 
 async function firewallAndTagAreDeleted(world: World): Promise<void> {
