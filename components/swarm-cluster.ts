@@ -15,6 +15,7 @@ import {
 } from "./cluster/parts";
 import { type ClusterSettings, resolve } from "./cluster/resolve";
 import { ClusterResources } from "./cluster/resources";
+import { isRestored, settingsOwnerOf } from "./cluster/restore";
 import { warnOfArguments } from "./cluster/warnings";
 import { known } from "./common/run";
 import { ifCreated, orLastValue } from "./common/skipped";
@@ -25,6 +26,7 @@ import { restoreRemovedTag } from "./guards/removed-tag";
 import { CLUSTER_TYPE } from "./guards/renamed-cluster";
 import { followAliases } from "./last-state/components";
 import { STATE_FORMAT } from "./last-state/format";
+import { afterSettingsCheck, ignoredSettingsOutput } from "./last-state/ignored-settings";
 import { lastOutput } from "./last-state/outputs";
 import { lastSwarm } from "./last-state/swarm";
 import { openPorts } from "./network/firewall";
@@ -115,8 +117,13 @@ export class SwarmCluster extends pulumi.ComponentResource {
   public constructor(name: string, args: SwarmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
     const settings = resolve(name, args);
     const gates = new ClusterGates();
+    const checked = afterSettingsCheck(
+      settingsOwnerOf(name, settings.args, settings.errorPrefix),
+      settings.ignored.misplaced,
+      followAliases("swarm", opts),
+    );
     const resources = new ClusterResources();
-    super(CLUSTER_TYPE, name, {}, resources.collect(gates.afterPreflight(followAliases("swarm", opts))));
+    super(CLUSTER_TYPE, name, {}, resources.collect(gates.afterPreflight(checked)));
     gates.startPreflight(name, settings, this, opts?.parent);
     // Log the warnings only after the cluster is registered. If a preflight check refuses the cluster, it never gets a
     // URN, and a warning that waits for that URN would block all later log messages.
@@ -165,7 +172,11 @@ export class SwarmCluster extends pulumi.ComponentResource {
     this.vpcRange = orLast("vpcRange", vpc.range);
 
     this.registerForStacks(name, settings, pools, swarm, resources);
-    this.registerOutputs({ ...outputsOf(this), stateFormat: STATE_FORMAT });
+    this.registerOutputs({
+      ...outputsOf(this),
+      ...ignoredSettingsOutput("SwarmCluster", name),
+      stateFormat: STATE_FORMAT,
+    });
   }
 
   /**
@@ -205,7 +216,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     swarm: Swarm,
     resources: ClusterResources,
   ): void {
-    const { deletionProtection = false, volumeBackups, backup } = settings.args;
+    const { deletionProtection = false, volumeBackups } = settings.args;
     // Some of the cluster's resources are created in `apply` callbacks. All exist once these Outputs have resolved.
     const allResourcesExist = [this.access, swarm.scheduled];
 
@@ -221,7 +232,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
       generation: settings.swarm.generation,
       backups: {
         areOn: Boolean(volumeBackups),
-        areRestored: Boolean(volumeBackups?.takeOver ?? backup?.restore),
+        areRestored: isRestored(settings.args),
       },
       lastLogin: async () => (await lastSwarm(name)).controlLogin,
     });

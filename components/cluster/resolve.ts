@@ -2,6 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { readArguments } from "../common/arguments";
 import { STORE_PORT } from "../common/image-store";
+import { type IgnoredKeys, sortUnknownKeys } from "../common/misplaced";
 import { checkTrigger, integer, map, Reader, type Report } from "../common/reader";
 import type { Wanted } from "../guards/wanted";
 import { REPORT_PORT } from "../network/ports";
@@ -31,8 +32,7 @@ const TAG = /^[a-zA-Z0-9_:-]{1,255}$/;
 export interface ClusterSettings extends Wanted {
   /** The arguments, as normalized by `readArguments`. */
   readonly args: SwarmClusterArgs;
-  /** Paths of the unknown keys that were ignored. */
-  readonly ignored: readonly string[];
+  readonly ignored: IgnoredKeys;
   /** The software of each pool's hosts, by the pool's name. The managers come first. */
   readonly software: Readonly<Record<string, HostSoftware>>;
   readonly imageCleanup: CleanupSettings;
@@ -66,8 +66,9 @@ export function resolve(name: string, given: SwarmClusterArgs): ClusterSettings 
   const reader = new Reader(errorPrefix);
   checkName(name, "start", reader.at("name"));
 
-  const ignored: string[] = [];
-  const args = readArguments(reader, given, CLUSTER, path => void ignored.push(path));
+  const unknownKeys: string[] = [];
+  const args = readArguments(reader, given, CLUSTER, path => void unknownKeys.push(path));
+  const ignored = sortUnknownKeys(unknownKeys, args, CLUSTER);
   const region = reader.read("region", args.region, (slug, report) => {
     if (!slug) report("is missing; name a region such as `fra1`");
     return slug;

@@ -14,7 +14,7 @@ export function warnOfArguments(
   cluster: pulumi.Resource,
 ): void {
   warnOfSameNames(cluster);
-  warnOfUnknownKeys(ignored, cluster);
+  warnOfUnknownKeys(ignored.unknown, cluster);
   pulumi.output(args.firewall.sshFrom).apply(ranges => {
     if (ranges.some(isWorld))
       void log.warn(

@@ -5,9 +5,9 @@
 import type * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
-import { API_URL, loginFrom } from "../account/token";
 import { type AccountDroplet, removedTagMessage } from "../account/checks";
 import type { ExistingCluster } from "../account/existing-cluster";
+import { API_URL, loginFrom } from "../account/token";
 import { reasonOf } from "../common/errors";
 import { log } from "../common/log";
 import { providerOf } from "../common/provider-of";

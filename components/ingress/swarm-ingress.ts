@@ -4,10 +4,12 @@ import * as pulumi from "@pulumi/pulumi";
 import { readArguments, warnOfUnknownKeys } from "../common/arguments";
 import { raise } from "../common/errors";
 import { log } from "../common/log";
+import { sortUnknownKeys } from "../common/misplaced";
 import { Reader } from "../common/reader";
 import { deferred, known } from "../common/run";
 import { orLastValue, wasSkipped } from "../common/skipped";
 import { followAliases, formerNameOf } from "../last-state/components";
+import { afterSettingsCheck, ignoredSettingsOutput } from "../last-state/ignored-settings";
 import { balancerWithoutProxyProtocol, lastBalancerAddress } from "../last-state/ingress";
 import { lastOutput } from "../last-state/outputs";
 import { type AccessOutput, registerIngressAccess, withProgramCluster } from "../ssh/access";
@@ -52,8 +54,15 @@ export class SwarmIngress extends pulumi.ComponentResource {
       parsedArgs,
       reader,
     );
-    super("digitalocean-swarm:index:SwarmIngress", name, {}, followAliases("ingress", opts));
-    warnOfUnknownKeys(ignored, this);
+    const { misplaced, unknown } = sortUnknownKeys(ignored, parsedArgs, INGRESS);
+    const identity = { type: "SwarmIngress", name, errorPrefix: reader.errorPrefix } as const;
+    super(
+      "digitalocean-swarm:index:SwarmIngress",
+      name,
+      {},
+      afterSettingsCheck(identity, misplaced, followAliases("ingress", opts)),
+    );
+    warnOfUnknownKeys(unknown, this);
 
     const owner = { errorPrefix: reader.errorPrefix, ingress: name, parent: this };
     const site = checkedSiteOf(args.cluster, hasBalancer, reader.errorPrefix);
@@ -157,7 +166,11 @@ export class SwarmIngress extends pulumi.ComponentResource {
         registerIngress(cluster.resource, { address: this.address, hasBalancer, certificateNames });
       return pulumi.output(undefined);
     });
-    this.registerOutputs({ address: this.address, access: this.access });
+    this.registerOutputs({
+      address: this.address,
+      access: this.access,
+      ...ignoredSettingsOutput("SwarmIngress", name),
+    });
   }
 
   /**

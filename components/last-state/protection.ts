@@ -10,7 +10,7 @@ export async function protectedMarkers(component: pulumi.Resource): Promise<stri
   return markersIn(await lastStateOfResource(component));
 }
 
-function markersIn(state: LastState): string[] {
+export function markersIn(state: LastState): string[] {
   const markers = state.all<{ isOn: boolean }>("DeletionProtection");
   return markers.filter(({ outputs }) => outputs.isOn !== false).map(({ name }) => name);
 }

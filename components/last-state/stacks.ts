@@ -15,10 +15,23 @@ export interface Deployment {
   readonly origin?: Origin;
   /** The IDs of the hazards that run: see stack/hazards.ts. Versions up to 0.12.0 record none. */
   readonly hazards?: readonly string[];
+  /** See stack/lost-env-files.ts. Versions up to 0.12.0 record none. */
+  readonly env_sources?: readonly EnvSource[];
+  /** The values of env files and of secret variables. */
+  readonly hidden?: readonly string[];
+}
+
+/** An env file that a deployment has read. */
+export interface EnvSource {
+  /** The path, relative to the program's folder. */
+  readonly file: string;
+  /** The service that has the file as an optional `env_file`. Absent for a file that provides `${NAME}`. */
+  readonly service?: string;
+  readonly names: string[];
 }
 
 /** A deployment with hashes for values. They have no key, so they are as secret as the values. */
-export interface Snapshot extends Omit<Deployment, "compose" | "contents"> {
+export interface Snapshot extends Omit<Deployment, "compose" | "contents" | "hidden"> {
   readonly services: Readonly<Record<string, ServiceSnapshot>>;
 }
 

@@ -6,7 +6,8 @@ import { log } from "../common/log";
 import { Reader } from "../common/reader";
 import { SYNONYMS } from "../common/typos";
 import type { SwarmClusterArgs } from "../compatibility/released-programs";
-import { ignoredSettingWarnings } from "./ignored-settings";
+import type { IgnoredSetting } from "../last-state/ignored-settings";
+import { findIgnoredSettings } from "./ignored-settings";
 import { savedValues } from "./saved-config";
 import { byNamespace, decodeValues, type ProgramSettings } from "./settings";
 import { DEFAULT_CLUSTER_NAME, KEYS, PROJECT_OF_CLONE } from "./table";
@@ -14,21 +15,36 @@ import { DEFAULT_CLUSTER_NAME, KEYS, PROJECT_OF_CLONE } from "./table";
 /** The cluster's name and arguments, read from the stack's configuration. */
 export interface ClusterConfig extends ProgramSettings {
   readonly args: SwarmClusterArgs;
+  /** The settings that Pulumi certainly ignores. Only the last state tells whether they are new. */
+  readonly ignored: readonly IgnoredSetting[];
 }
 
+export const CONFIG_PREFIX = "Stack configuration";
+
 /**
- * Reads the stack's configuration, and warns of the settings that Pulumi ignores.
+ * Reads the stack's configuration, and warns of the keys of other namespaces that look like settings.
  * @throws InvalidArgsError that lists every key that is missing, unknown or of the wrong type.
  */
 export function readConfig(): ClusterConfig {
-  // The warnings come first, because they may explain why a required key is missing.
-  for (const warning of ignoredSettingWarnings()) void log.warn(warning);
+  const { certain, likely } = findIgnoredSettings();
+  const warn = ({ path, reason }: IgnoredSetting) => void log.warn(`${CONFIG_PREFIX}: ${path}: ${reason}`);
+  likely.forEach(warn);
 
+  try {
+    return { ...readValues(), ignored: certain };
+  } catch (error) {
+    // An ignored setting may explain why a required key is missing.
+    certain.forEach(warn);
+    throw error;
+  }
+}
+
+function readValues(): Omit<ClusterConfig, "ignored"> {
   const project = pulumi.getProject();
   const namespaces = byNamespace(pulumi.runtime.allConfig());
 
   // Validate the values. The reader collects all errors, and `raise` throws them together.
-  const reader = new ConfigReader("Stack configuration");
+  const reader = new ConfigReader(CONFIG_PREFIX);
   const values = decodeValues(namespaces.get(project) ?? {}, (path, reason) => reader.addError(path, reason));
 
   const {

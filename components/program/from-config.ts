@@ -1,18 +1,20 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { outputsOf } from "../cluster/outputs";
+import { settingsOwnerOf } from "../cluster/restore";
 import { CLUSTER_REPOSITORY } from "../common/image-store";
 import { skipUnusedTraces } from "../common/stack-traces";
 import { addApplyToDockerApi, toCurrentArgs } from "../compatibility/released-programs";
 import { refuseRenameInConfig } from "../guards/renamed-cluster";
 import { refuseNewerState } from "../guards/state-format";
 import { STATE_FORMAT } from "../last-state/format";
+import { refuseIgnoredSettings } from "../last-state/ignored-settings";
 import { hadImageStore } from "../last-state/image-store";
 import { pendingCommands } from "../last-state/read";
 import { surroundings } from "../surroundings/surroundings";
 import { SwarmCluster } from "../swarm-cluster";
 import { createApplications } from "./applications";
-import { type ClusterConfig, readConfig } from "./config";
+import { type ClusterConfig, CONFIG_PREFIX, readConfig } from "./config";
 
 /** The outputs that neither the commands nor another stack's `access` need. */
 const UNNEEDED_OUTPUTS = [
@@ -57,6 +59,7 @@ export async function swarmFromConfig(options: ProgramOptions = {}): Promise<Rec
   void pendingCommands();
 
   const config = readConfig();
+  await refuseIgnoredSettings(settingsOwnerOf(config.name, config.args, CONFIG_PREFIX), config.ignored);
   await refuseRenameInConfig(config.name);
   const cluster = new SwarmCluster(config.name, {
     ...((await needsImageStore(config)) && { imageStore: true }),

@@ -2,7 +2,7 @@
  * Finds the settings that Pulumi ignores without a word: those with another project's name as their prefix, and those that
  * stand outside `config` in their file.
  */
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
 import * as pulumi from "@pulumi/pulumi";
@@ -10,6 +10,9 @@ import { isMap, isNode, parseDocument, stringify, visit } from "yaml";
 
 import { projectFile, stackFiles } from "../common/pulumi-stacks";
 import { Reading } from "../common/reading";
+import { isTypoOf, SYNONYMS } from "../common/typos";
+import type { IgnoredSetting } from "../last-state/ignored-settings";
+import { wasSettingInEffect } from "../last-state/settings-in-effect";
 import { NO_BREAK_SPACE } from "../stack/compose/lookalikes";
 import { isTree, type Tree } from "../stack/compose/tree";
 import { byNamespace, decodeValue } from "./settings";
@@ -26,18 +29,29 @@ interface WrittenKey {
 
 /** Users paste the settings from the manual, whose project has this name. */
 const PROJECT_IN_MANUAL = "shop";
-/** These patterns capture the argument of `new Config("db")`, and that of a method such as `requireObject<T>("key")`. */
-const NEW_CONFIG = /\bConfig\(\s*["'`]([\w.-]+)/g;
-const GETTER = /\.(?:get|require)\w*(?:<[^()]*>)?\(\s*["'`](\w+)/g;
-const COMPONENTS_FOLDER = path.dirname(__dirname) + path.sep;
 
-const nameOf = ({ key }: WrittenKey): string => key.slice(key.indexOf(":") + 1).trim();
+const writtenNameOf = ({ key }: WrittenKey): string => key.slice(key.indexOf(":") + 1).trim();
+
+/** Returns the setting that a key stands for. Only a key with the project's prefix is taken for a typo. */
+function nameOf(written: WrittenKey): string {
+  const name = writtenNameOf(written);
+  if (Object.hasOwn(KEYS, name) || !written.key.trim().startsWith(`${pulumi.getProject()}:`)) return name;
+  return SYNONYMS.get(name) ?? Object.keys(KEYS).find(known => isTypoOf(name, known)) ?? name;
+}
+
 /** Like Pulumi, this takes a key without a prefix for a key of the project. */
 const namespaceOf = ({ key }: WrittenKey): string =>
   key.includes(":") ? key.slice(0, key.indexOf(":")).trim() : pulumi.getProject();
 
-/** Returns a warning for each ignored setting. The keys of providers and of the user's own code are no settings. */
-export function ignoredSettingWarnings(): string[] {
+export interface IgnoredInConfig {
+  /** The settings that no code can read as they are written. */
+  readonly certain: readonly IgnoredSetting[];
+  /** The keys of other namespaces inside `config`. The user's own program may read them. */
+  readonly likely: readonly IgnoredSetting[];
+}
+
+/** Returns the ignored settings. The keys of providers and of the user's own code are no settings. */
+export function findIgnoredSettings(): IgnoredInConfig {
   const project = pulumi.getProject();
   const root = path.resolve(pulumi.getRootDirectory());
   const stackFile = stackFiles(root).get(pulumi.getStack());
@@ -54,24 +68,35 @@ export function ignoredSettingWarnings(): string[] {
   ];
   const candidates = [...inConfig, ...misplaced].filter(written => Object.hasOwn(KEYS, nameOf(written)));
 
-  const ourNamespaces = [project, PROJECT_IN_MANUAL, PROJECT_OF_CLONE];
-  const borrowedNamespaces = candidates.filter(isUnmistakable).map(namespaceOf);
+  const isOurs = (namespace: string) =>
+    [PROJECT_IN_MANUAL, PROJECT_OF_CLONE].includes(namespace) || isTypoOf(namespace, project);
+  // A single value inside `config`, as in `db:deletionProtection`, is no evidence by itself.
+  const borrowedNamespaces = candidates
+    .filter(written => isUnmistakable(written) && (written.misplacedIn ?? isTree(valueOf(written))))
+    .map(namespaceOf);
   const settings = candidates.filter(
     written =>
-      ourNamespaces.includes(namespaceOf(written)) ||
-      isUnmistakable(written) ||
-      (COMMON_KEYS.includes(nameOf(written)) && borrowedNamespaces.includes(namespaceOf(written))),
+      isOurs(namespaceOf(written)) ||
+      (borrowedNamespaces.includes(namespaceOf(written)) &&
+        (isUnmistakable(written) || COMMON_KEYS.includes(nameOf(written)))),
   );
 
   const effective = byNamespace(config).get(project) ?? {};
   const file = path.basename(stackFile ?? `Pulumi.${pulumi.getStack()}.yaml`);
-  return settings
-    .filter(written => written.misplacedIn !== undefined || !isReadByUsersCode(written))
-    .map(
-      written =>
-        `${written.key.trim()} is ignored, because ${causesOf(written)}. ${adviceFor(written, file, effective)}`,
-    );
+  const describe = (written: WrittenKey): IgnoredSetting => ({
+    path: written.key.trim(),
+    reason: `is ignored, because ${causesOf(written)}. ${adviceFor(written, file, effective)}`,
+    wasInEffect: state => !(nameOf(written) in effective) && wasSettingInEffect(nameOf(written), state),
+  });
+  const isCertain = (written: WrittenKey) =>
+    written.misplacedIn !== undefined || namespaceOf(written) === project;
+  return {
+    certain: settings.filter(isCertain).map(describe),
+    likely: settings.filter(written => !isCertain(written)).map(describe),
+  };
 }
+
+const valueOf = (written: WrittenKey): unknown => decodeValue(written.value, nameOf(written));
 
 /** Returns the top-level keys of a file. A value with an anchor is left out, because an alias may use it in `config`. */
 function topLevelKeys(file: string | undefined): WrittenKey[] {
@@ -102,29 +127,8 @@ function isUnmistakable(written: WrittenKey): boolean {
     () => undefined,
     () => (hasUnknownKey = true),
   );
-  const settings = reading.keys({ [name]: decodeValue(written.value, name) }, KEYS, "");
+  const settings = reading.keys({ [name]: valueOf(written) }, KEYS, "");
   return name in settings && !hasUnknownKey;
-}
-
-/**
- * Returns whether the user's code reads a key, as in `new Config("db").get("deletionProtection")`. Pulumi does not record
- * which keys a program reads, so the code is searched.
- */
-function isReadByUsersCode(written: WrittenKey): boolean {
-  // Node.js lists no ES modules in its cache, so the files in the program's folder are searched too.
-  const files = [...Object.keys(require.cache), ...readdirSync(".").map(name => path.resolve(name))].filter(
-    file =>
-      /\.[cm]?[jt]s$/.test(file) &&
-      !file.split(path.sep).includes("node_modules") &&
-      !file.startsWith(COMPONENTS_FOLDER) &&
-      statSync(file, { throwIfNoEntry: false })?.isFile(),
-  );
-  const code = files.map(file => readFileSync(file, "utf8")).join("\n");
-  const argumentsOf = (call: RegExp) => [...code.matchAll(call)].map(([, argument]) => argument);
-
-  return (
-    argumentsOf(NEW_CONFIG).includes(namespaceOf(written)) && argumentsOf(GETTER).includes(nameOf(written))
-  );
 }
 
 function causesOf(written: WrittenKey): string {
@@ -144,11 +148,11 @@ function adviceFor(written: WrittenKey, file: string, effective: Tree): string {
   if (name in effective)
     return `The configuration also has ${key}. Put the value that you want there, and remove the ignored key`;
 
-  const value = decodeValue(written.value, name);
+  const value = valueOf(written);
   const line = hasNoText(value)
     ? `\`${key}: ${stringify(value, { collectionStyle: "flow", lineWidth: 0 }).trim()}\``
     : `\`${key}:\` with its value`;
-  return `Write ${line} instead, indented below \`config:\` in ${file}`;
+  return `Write ${line} instead, indented below \`config:\` in ${file}, or remove the key`;
 }
 
 /** Text may be a secret, so a warning shows only numbers and booleans. */

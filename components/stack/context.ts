@@ -6,6 +6,7 @@ import type { ProgramCluster } from "../ssh/access";
 import { WITH_DOCKER } from "../ssh/sudo";
 import { type Connection, dialLimitsFor } from "../swarm/commands/connections";
 import type { ClusterAccess, SwarmStackArgs } from "./args";
+import type { Hazard } from "./hazard";
 
 /**
  * SSH connection timeout for the manager. It can be short, because the manager has booted long before a stack is deployed.
@@ -24,6 +25,8 @@ export interface StackContext {
   readonly name: string;
   readonly history: Promise<StackHistory>;
   readonly args: SwarmStackArgs;
+  /** The arguments that stand in the wrong place. */
+  readonly argumentHazards: readonly Hazard[];
   readonly parent: pulumi.Resource;
   /** The URN of the `SwarmStack`. Each deployed service carries this URN as a label. */
   readonly owner: pulumi.Output<string>;

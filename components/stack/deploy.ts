@@ -79,9 +79,17 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
 /** Returns the snapshot that a preview compares with the last deployment. Both snapshots are read from JSON. */
 function plannedSnapshot({ real }: Plan, { settings }: Request): pulumi.Output<Snapshot> {
   const { redeploy, prune } = settings;
-  const { file, contents, origin, hazardIds } = real;
+  const { file, contents, origin, hazardIds, envSources } = real;
   return pulumi
-    .jsonStringify({ compose: file, contents, redeploy, prune, origin, hazards: hazardIds })
+    .jsonStringify({
+      compose: file,
+      contents,
+      redeploy,
+      prune,
+      origin,
+      hazards: hazardIds,
+      env_sources: envSources,
+    })
     .apply(json => snapshotOf(JSON.parse(json) as Deployment));
 }
 

@@ -21,10 +21,14 @@ export interface Hazard extends ValidationError {
    * that is assumed if the deployment had the service.
    */
   readonly wasIn?: (deployed: DeployedBefore) => boolean;
+  /** Returns whether the hazard is only a warning, given the services of the last successful deployment. */
+  readonly isHarmlessAfter?: (services: readonly string[]) => boolean;
 }
 
 /** What Pulumi's state knows about a service in the last successful deployment. */
 export interface DeployedBefore {
+  /** The keys of all services in that deployment. */
+  readonly services: readonly string[];
   /** The translated service, with its secrets. Absent after a failed deployment, which leaves only hashes. */
   readonly definition?: Tree;
   /** Returns whether a key such as `volumes` or `deploy.labels` had its present value. */

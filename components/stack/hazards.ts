@@ -50,6 +50,7 @@ function alreadyRuns(hazard: Hazard, compose: Compose, history: StackHistory): b
   const { before, accepted } = baselineOf(history) ?? {};
   // If the state does not tell what runs, a refusal could block a hotfix or a recovery.
   if (!before || accepted?.includes(idOf(hazard))) return true;
+  if (hazard.isHarmlessAfter?.(Object.keys(before.services))) return true;
   return before.hazards?.includes(idOf(hazard)) ?? ranUnrecorded(hazard, compose, before, history);
 }
 
@@ -66,6 +67,7 @@ function ranUnrecorded(
 
   const present = getOwnProperty(snapshotOf({ compose: file, contents }).services, key);
   return wasIn({
+    services: Object.keys(before.services),
     definition: deployment && treeOf(getOwnProperty(treeOf(treeOf(deployment.compose).services), key)),
     hasSameSetting: name =>
       getOwnProperty(former?.settings, name) === getOwnProperty(present?.settings, name),

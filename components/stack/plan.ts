@@ -6,6 +6,7 @@ import { type Origin, originOf } from "../common/git";
 import { describesChanges, log } from "../common/log";
 import { deferred, known } from "../common/run";
 import { unreadableStateError } from "../last-state/read";
+import type { EnvSource } from "../last-state/stacks";
 import { provideImages } from "./build/images";
 import type { Upload } from "./build/upload";
 import { type Compose, inspectCompose, readCompose, type Sources } from "./compose/compose";
@@ -17,6 +18,7 @@ import type { StackContext } from "./context";
 import { editedEnvFileNotes } from "./edited-env-files";
 import { describeFolders } from "./folders";
 import { refuseNewHazards, warningsOf } from "./hazards";
+import { envSourcesOf, lostEnvFileErrors } from "./lost-env-files";
 import { closedPortWarnings, reservedPortErrors } from "./ports";
 import { sampleKeyHazards } from "./sample-keys";
 import { unservedUrlErrors } from "./served-names";
@@ -32,6 +34,7 @@ export interface Plan {
       readonly hazardIds: string[];
       /** The warnings about sample signing keys, which `status` repeats. */
       readonly sampleKeys: string[];
+      readonly envSources: EnvSource[];
     }
   >;
   /** The stack with each secret value replaced by `HIDDEN`, for display in a preview. */
@@ -74,13 +77,23 @@ export function planOf(context: StackContext): Plan {
     const secrets = secret.flatMap(key => requested.variables[key] ?? []);
     const { compose: real, merged } = inspectCompose({ ...requested, secrets });
     const unserved = cluster ? await unservedUrlErrors(cluster.resource, name, real.urls) : [];
-    raise(errorPrefix, [...real.errors, ...reservedPortErrors(real, cluster?.ports ?? {}), ...unserved]);
+    const lostFiles = merged ? lostEnvFileErrors(real, merged, last) : [];
+    raise(errorPrefix, [
+      ...lostFiles,
+      ...real.errors,
+      ...reservedPortErrors(real, cluster?.ports ?? {}),
+      ...unserved,
+    ]);
     if (!last.isKnown && Object.keys(real.file.volumes).length > 0)
       throw unreadableStateError(`whether ${name} was renamed, and would start on empty volumes`);
     const keys = merged
       ? sampleKeyHazards({ ...requested, secrets }, real, merged, await known(openPorts))
       : [];
-    const hazardIds = await refuseNewHazards(context, real, [...real.hazards, ...keys]);
+    const hazardIds = await refuseNewHazards(context, real, [
+      ...real.hazards,
+      ...context.argumentHazards,
+      ...keys,
+    ]);
 
     const variables = mapValues(requested.variables, (value, key) => (secret.includes(key) ? HIDDEN : value));
     const redacted = readCompose({ ...requested, variables, secrets, hides: true });
@@ -102,6 +115,7 @@ export function planOf(context: StackContext): Plan {
     // `real` masks nothing, and `redacted` masks both secret variables and values from env files. `masked` is in between: it
     // masks only the secret variables.
     const masked = secret.length > 0 ? readCompose({ ...requested, variables, secrets }) : real;
+    const envSources = merged ? envSourcesOf(merged) : [];
     const passwords = real.passwords.map(([, value]) => value);
     const origin = originOf(folderOf(given.files));
     const building = {
@@ -147,7 +161,7 @@ export function planOf(context: StackContext): Plan {
     );
     const sampleKeys = warningsOf(keys);
     return {
-      real: { ...real, hidden, plain, imageSources, origin, hazardIds, sampleKeys },
+      real: { ...real, hidden, plain, imageSources, origin, hazardIds, sampleKeys, envSources },
       redacted,
       masked,
     };

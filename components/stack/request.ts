@@ -92,6 +92,7 @@ function detailsOf(context: StackContext, { real, redacted }: Plan): object {
     // Not a trigger either: a commit that changes no input deploys nothing.
     origin,
     hazards: hazardIds,
+    env_sources: real.envSources,
     // Without an ingress, these ports and the manager's address make up the stack's URLs.
     http_ranges: pulumi.output(context.openPorts).apply(open => httpRanges(open ?? ALL_PORTS)),
     setting_prefix: context.settingPrefix,

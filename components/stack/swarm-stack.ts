@@ -5,6 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { readArguments, warnOfUnknownKeys } from "../common/arguments";
 import { introduceProgram } from "../common/deploy-session";
 import { log, logMessage } from "../common/log";
+import { sortUnknownKeys } from "../common/misplaced";
 import { integer, Reader } from "../common/reader";
 import { known, stackDeployments } from "../common/run";
 import { followAliases } from "../last-state/components";
@@ -67,7 +68,8 @@ export class SwarmStack extends pulumi.ComponentResource {
     super("digitalocean-swarm:index:SwarmStack", name, {}, followAliases("stack", opts));
     introduceProgram();
     if (!proxyStacks().has(name)) logMessage(undefined, { kind: "declared-stack", text: name });
-    warnOfUnknownKeys(ignored, this);
+    const { misplaced, unknown } = sortUnknownKeys(ignored, parsedArgs, STACK);
+    warnOfUnknownKeys(unknown, this);
 
     const common: StackContext = {
       ...names,
@@ -75,6 +77,11 @@ export class SwarmStack extends pulumi.ComponentResource {
       name: nameInSwarm,
       history: historyOf(name, nameInSwarm),
       args: parsedArgs,
+      argumentHazards: misplaced.map(error => ({
+        ...error,
+        rule: "misplaced-argument",
+        subject: error.path,
+      })),
       parent: this,
       // Copy the URN into an Output without dependencies. An input that depends on a component depends on all of its
       // children, so passing `this.urn` directly would make each child wait for all the others.

@@ -2,9 +2,11 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { readArguments, warnOfUnknownKeys } from "../common/arguments";
 import { introduceProgram } from "../common/deploy-session";
+import { sortUnknownKeys } from "../common/misplaced";
 import { Reader } from "../common/reader";
 import { orLastValue } from "../common/skipped";
 import { followAliases } from "../last-state/components";
+import { afterSettingsCheck, ignoredSettingsOutput } from "../last-state/ignored-settings";
 import { lastOutput } from "../last-state/outputs";
 import type { HostFacts, NodeOutput, Role } from "../nodes/node";
 import { resolveSsh } from "../ssh/resolve";
@@ -104,9 +106,16 @@ export class Swarm extends pulumi.ComponentResource {
     const unknownKeys: string[] = [];
     const resolved =
       "internal" in args ? { ...args, ...args.internal } : resolveArgs(name, args, unknownKeys);
-    super("digitalocean-swarm:index:Swarm", name, {}, followAliases("swarm", opts));
+    const { misplaced, unknown } = sortUnknownKeys(unknownKeys, args, SWARM);
+    const identity = { type: "Swarm", name, errorPrefix: `Swarm "${name}"` } as const;
+    super(
+      "digitalocean-swarm:index:Swarm",
+      name,
+      {},
+      afterSettingsCheck(identity, misplaced, followAliases("swarm", opts)),
+    );
     introduceProgram();
-    warnOfUnknownKeys(unknownKeys, this);
+    warnOfUnknownKeys(unknown, this);
 
     // Decide which running hosts need updates, and prepare the SSH connections and certificates.
     const updates = planUpdates(name, resolved, this);
@@ -152,7 +161,12 @@ export class Swarm extends pulumi.ComponentResource {
     this.scheduled = scheduled;
     if (unlockKey) this.unlockKey = unlockKey;
     if (api.output) this.dockerApi = onceApiIsServed(api.output, apiCommands);
-    this.registerOutputs({ clusterId: this.clusterId, managers: this.managers, workers: this.workers });
+    this.registerOutputs({
+      clusterId: this.clusterId,
+      managers: this.managers,
+      workers: this.workers,
+      ...ignoredSettingsOutput("Swarm", name),
+    });
   }
 }
 

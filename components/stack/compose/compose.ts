@@ -24,13 +24,13 @@ import {
   translateObjects,
   translateServices,
 } from "./translate/file";
-import { warnOfLabels } from "./translate/labels";
+import { reportLabels } from "./translate/labels";
 import type { Folder, UploadedMount } from "./translate/local-mounts";
 import { LocalVariables } from "./translate/local-variables";
 import { type Release, releaseOf } from "./translate/release";
 import { deployedName } from "./translate/service-names";
 import { buildFor } from "./translate/source-mounts";
-import { mountedCopies, setValue, warnOfStoredFiles, warnOfUnknownServices } from "./translate/stored-copies";
+import { mountedCopies, reportUnknownServices, setValue, warnOfStoredFiles } from "./translate/stored-copies";
 import { type Tree, treeOf } from "./tree";
 
 export type { Sources };
@@ -79,6 +79,12 @@ export interface Merged {
   readonly used: ReadonlySet<string>;
   readonly lookUp: LookUp;
   readonly disk: Disk;
+  /** The env files that `${NAME}` is read from. */
+  readonly variableFiles: readonly string[];
+  /** The default `.env` files that do not exist. That of the first compose file comes first. */
+  readonly missingFiles: readonly string[];
+  /** Whether the first compose file would get its variables from a `.env`, which does not exist. */
+  readonly lacksDotEnv: boolean;
   /** The local env files of which a warning says that production does not read them. */
   readonly warnedEnvFiles: ReadonlySet<string>;
   /** The absolute paths of the stored files that each service mounts. */
@@ -144,14 +150,14 @@ function loadAndTranslate(
   const deployed = deployedServices(parts, services, loaded);
   for (const service of deployed) warnOfDiscarded(service, file, translation);
   warnOfStoredFiles(deployed, file, translation);
-  warnOfUnknownServices(Object.keys(written).map(deployedName), translation);
+  reportUnknownServices(Object.keys(written).map(deployedName), Object.keys(services), translation);
   const warnedEnvFiles = new LocalVariables(deployed, file, translation).report(
     referenced,
     files.variableFiles,
   );
 
   const forSwarm = { services, ...translateObjects(parts) };
-  warnOfLabels(forSwarm, translation);
+  reportLabels(forSwarm, translation);
 
   return {
     merged: {
@@ -161,6 +167,9 @@ function loadAndTranslate(
       used: new Set(used),
       lookUp,
       disk,
+      variableFiles: files.variableFiles,
+      missingFiles: files.missingFiles,
+      lacksDotEnv: !sources.envFiles && files.missingFiles[0] === path.join(loaded.project, ".env"),
       warnedEnvFiles,
       mountedCopies: Object.fromEntries(
         deployed.map(service => [service.name, mountedCopies(service, file, translation)]),

@@ -187,10 +187,8 @@ test("the stack's `environment` is masked, and a damaged file or an unknown serv
   );
   expect(compose.hidden).toContain("hunter2");
   expect(JSON.stringify(readCompose({ ...sources, hides: true }).file)).not.toContain("hunter2");
-  expect(compose.warnings).toEqual([
-    expect.stringContaining("is damaged"),
-    expect.stringContaining("environment.gone: "),
-  ]);
+  expect(compose.warnings).toEqual([expect.stringContaining("is damaged")]);
+  expect(compose.hazards).toMatchObject([{ path: "environment.gone" }]);
 });
 
 test.each([

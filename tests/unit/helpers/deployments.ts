@@ -95,7 +95,9 @@ export function failed(run: Recording): Recording {
 export function unrecorded(run: Recording): Recording {
   const strip = (stdin: string) =>
     JSON.stringify(
-      JSON.parse(stdin, (key, value: unknown) => (["hazards", "accepted"].includes(key) ? undefined : value)),
+      JSON.parse(stdin, (key, value: unknown) =>
+        ["hazards", "accepted", "env_sources"].includes(key) ? undefined : value,
+      ),
     );
   const state = Object.entries(run.state).map(([urn, { outputs }]) =>
     /-stack-(deploy|mounts)$/.test(urn)

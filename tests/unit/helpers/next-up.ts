@@ -32,3 +32,11 @@ export async function guarded(args: Partial<SwarmClusterArgs>, answers: Answers)
   );
   return { refusal, warnings, calls: calls.map(({ name }) => name).sort() };
 }
+
+/** Returns the state as version 0.12.0 writes it, whose components do not list their ignored settings. */
+export function withoutIgnoredSettings(world: Recording): Recording {
+  const entries = Object.entries(world.state).map(
+    ([urn, { outputs }]) => [urn, { outputs: { ...outputs, ignoredSettings: undefined } }] as const,
+  );
+  return { ...world, state: Object.fromEntries(entries) };
+}

@@ -144,7 +144,7 @@ function mapLeaves(value: unknown, change: (leaf: Leaf, path: string) => Leaf, p
 describe("sound configuration", () => {
   test("every key is read", async () => {
     await configure({ name: "prod", ...EVERYTHING });
-    expect(readConfig()).toEqual({ name: "prod", args: EVERYTHING });
+    expect(readConfig()).toEqual({ name: "prod", args: EVERYTHING, ignored: [] });
   });
 
   test("these tests have every key of the table", () => {
@@ -189,7 +189,7 @@ describe("sound configuration", () => {
 
   test("text that looks like a number stays text", async () => {
     await configure({ ...GOOD, name: "7" });
-    expect(readConfig()).toEqual({ name: "7", args: GOOD });
+    expect(readConfig()).toEqual({ name: "7", args: GOOD, ignored: [] });
   });
 
   test("keys of other projects and of providers are ignored", async () => {

@@ -8,10 +8,13 @@ import { parse } from "yaml";
 
 import { stackFiles } from "../../../components/common/pulumi-stacks";
 import { readConfig } from "../../../components/program/config";
-import { ignoredSettingWarnings } from "../../../components/program/ignored-settings";
+import { swarmFromConfig } from "../../../components/program/from-config";
+import { findIgnoredSettings } from "../../../components/program/ignored-settings";
 import type { Tree } from "../../../components/stack/compose/tree";
+import { waitForProgram } from "../../../components/testing";
 import { save } from "../helpers/compose/folder";
-import { startRecording } from "../helpers/mocks";
+import { type Recording, startRecording } from "../helpers/mocks";
+import { after, withoutIgnoredSettings } from "../helpers/next-up";
 
 const START = process.cwd();
 const BASE = `config:
@@ -19,7 +22,8 @@ const BASE = `config:
   blog:managers: { count: 1 }
   blog:firewall: { sshFrom: [203.0.113.7] }
 `;
-const PROTECTION = "`blog:deletionProtection: true` instead, indented below `config:` in Pulumi.prod.yaml";
+const PROTECTION =
+  "`blog:deletionProtection: true` instead, indented below `config:` in Pulumi.prod.yaml, or remove the key";
 
 let dir = "";
 let warnings: string[] = [];
@@ -41,6 +45,10 @@ async function configureFrom(text: string, project = "blog", file = "Pulumi.prod
     project,
     "prod",
   );
+  passConfig(text, project);
+}
+
+function passConfig(text: string, project: string): void {
   const { config } = parse(text) as { config: Tree };
   const entries = Object.entries(config).map(
     ([key, value]) =>
@@ -52,15 +60,20 @@ async function configureFrom(text: string, project = "blog", file = "Pulumi.prod
   pulumi.runtime.setAllConfig(Object.fromEntries(entries));
 }
 
+/** Returns the messages about the ignored settings, whether they are refused or not. */
+function messages(): string[] {
+  const refused = readConfig().ignored.map(({ path: key, reason }) => `${key}: ${reason}`);
+  return [...warnings.map(warning => warning.replace("Stack configuration: ", "")), ...refused];
+}
+
 async function warningsOf(lines: string): Promise<string[]> {
   await configureFrom(`${BASE}${lines}\n`);
-  readConfig();
-  return warnings;
+  return messages();
 }
 
 test.each([
   ["  shop:deletionProtection: true", "this project is named blog"],
-  ["  former-name:deletionProtection: true", "this project is named blog"],
+  ["  blgo:deletionProtection: true", "this project is named blog"],
   ["blog:deletionProtection: true", "it stands outside `config` in Pulumi.prod.yaml"],
   ["deletionProtection: true", "it stands outside `config` in Pulumi.prod.yaml"],
   [
@@ -75,10 +88,10 @@ test.each([
     "  \u00a0blog:deletionProtection: true",
     "its line has a no-break space, which YAML reads as a part of the key",
   ],
-])("%j gives a warning, whose corrected line takes effect", async (line, cause) => {
+])("%j is reported, and its corrected line takes effect", async (line, cause) => {
   const key = line.replace(": true", "").trim();
   const [warning = "", ...others] = await warningsOf(line);
-  expect([warning, others]).toEqual([`${key} is ignored, because ${cause}. Write ${PROTECTION}`, []]);
+  expect([warning, others]).toEqual([`${key}: is ignored, because ${cause}. Write ${PROTECTION}`, []]);
   expect(readConfig().args.deletionProtection).toBeUndefined();
 
   expect(await warningsOf(`  ${/Write `(.*?)`/.exec(warning)?.[1]}`)).toEqual([]);
@@ -111,7 +124,7 @@ test("the advice does not lead to a duplicate key", async () => {
 test("the warnings explain the missing keys of a renamed project", async () => {
   await configureFrom(BASE, "journal");
   expect(readConfig).toThrow("region: is missing");
-  expect(warnings.map(warning => warning.split(" ")[0])).toEqual([
+  expect(warnings.map(warning => warning.split(": ")[1])).toEqual([
     "blog:region",
     "blog:managers",
     "blog:firewall",
@@ -121,10 +134,9 @@ test("the warnings explain the missing keys of a renamed project", async () => {
 test("a setting outside `config` is found in Pulumi.yaml, and in the folder `stackConfigDir`", async () => {
   save(dir, { "Pulumi.yaml": "name: blog\nstackConfigDir: stacks\nblog:imageStore: true\n" });
   await configureFrom(`${BASE}deletionProtection: true\n`, "blog", "stacks/Pulumi.prod.yaml");
-  readConfig();
-  expect(warnings).toEqual([
-    expect.stringMatching(/^deletionProtection .* outside `config` in Pulumi.prod.yaml/),
-    expect.stringMatching(/^blog:imageStore .* outside `config` in Pulumi.yaml/),
+  expect(messages()).toEqual([
+    expect.stringMatching(/^deletionProtection: .* outside `config` in Pulumi.prod.yaml/),
+    expect.stringMatching(/^blog:imageStore: .* outside `config` in Pulumi.yaml/),
   ]);
 });
 
@@ -133,6 +145,7 @@ test.each([
   ["a provider's object", "  proxmoxve:ssh: { agent: true }\n  pulumi:tags: { team: web }"],
   ["a misplaced key of a provider", "aws:region: us-east-1"],
   ["another type of value", "  queue:workers: 4\n  db:backup: true\n  chat:alerts: { channel: ops }"],
+  ["a single value, which the user's code may read", "  db:deletionProtection: true"],
   ["common words", "  site:name: Blog\n  site:maintenance: true"],
   ["keys that are not ours", "  shop:colour: red\nblog:colour: red\n  \nconstructor: 1"],
   ["Pulumi's own top-level keys", "encryptionsalt: v1:x\nsecretsprovider: passphrase\nenvironment: [shared]"],
@@ -141,15 +154,43 @@ test.each([
   expect(await warningsOf(lines)).toEqual([]);
 });
 
-test("no warning is given for a key that the user's own code reads", async () => {
-  // This file is searched too, so it must not contain the call itself.
-  const namespace = "db";
-  expect(await warningsOf("  db:deletionProtection: true")).toHaveLength(1);
+describe("a program that reads the configuration", () => {
+  const PROJECT = "digitalocean-swarm";
+  const STACKS = `${PROJECT}:stacks: { shop: { compose: '{ "services": { "web": { "image": "i" } } }' } }`;
+  const PROTECTED = `${PROJECT}:deletionProtection: true`;
 
-  save(dir, { "index.mjs": `new pulumi.Config('${namespace}').getBoolean('deletionProtection'); // "shop"` });
-  expect(await warningsOf("  db:deletionProtection: true\n  shop:deletionProtection: true")).toEqual([
-    expect.stringMatching(/^shop:deletionProtection is ignored/),
-  ]);
+  async function up(lines: string, last?: Recording): Promise<Recording> {
+    const text = `${BASE.replaceAll("blog", PROJECT)}${lines}\n`;
+    save(dir, { "Pulumi.test.yaml": text });
+    const world = await startRecording({ answers: last && after(last) });
+    passConfig(text, PROJECT);
+    await waitForProgram(swarmFromConfig);
+    return world;
+  }
+
+  test.each([STACKS, PROTECTED, `${PROJECT}:deletionProtecton: true`, `${PROJECT}:protect: true`])(
+    "refuses %s outside `config`",
+    async line => {
+      await expect(up(line)).rejects.toThrow(/is ignored, because it stands outside `config`/);
+      await expect(up(line, await up(""))).rejects.toThrow(/is ignored/);
+    },
+  );
+
+  test("only warns of a setting that 0.12.0 has ignored too", async () => {
+    const first = await up(PROTECTED, withoutIgnoredSettings(await up("")));
+    for (const world of [first, await up(PROTECTED, first)])
+      expect(world.warnings).toEqual([expect.stringContaining("deletionProtection: is ignored")]);
+  });
+
+  test.each([STACKS, PROTECTED])("refuses %s outside `config` if 0.12.0 has applied it", async line => {
+    const last = withoutIgnoredSettings(await up(`  ${line}`));
+    await expect(up(line, last)).rejects.toThrow(/is ignored/);
+  });
+
+  test("never refuses a key of another namespace inside `config`", async () => {
+    const world = await up("  shop:deletionProtection: true\n  old:workers: { web: { count: 1 } }");
+    expect(world.warnings).toHaveLength(2);
+  });
 });
 
 const projects = execFileSync("git", ["ls-files", "*Pulumi.yaml"], { encoding: "utf8" }).trim().split("\n");
@@ -164,6 +205,6 @@ test.each(projects)("the project of %s gives no warning", async file => {
   );
   for (const stackText of ["config: {}", ...stackTexts]) {
     await configureFrom(stackText, name);
-    expect(ignoredSettingWarnings()).toEqual([]);
+    expect(findIgnoredSettings()).toEqual({ certain: [], likely: [] });
   }
 });

@@ -142,7 +142,7 @@ test("a service that loses its own key is refused", async () => {
   write({ web: WEB });
   const recorded = await deployShop({ args: secret(RANDOM) });
   for (const last of [recorded, unrecorded(recorded)])
-    expect((await deployShop({ last })).refusal).toContain("forge logins");
+    expect((await deployShop({ last, args: { envFiles: [] } })).refusal).toContain("forge logins");
 });
 
 test("`status` repeats the line of the last deployment", async () => {

@@ -65,6 +65,8 @@ export class Files {
   public readonly removals: Removals;
   /** The paths of the env files that variables are read from. */
   public readonly variableFiles: string[] = [];
+  /** The paths at which a default `.env` was looked for in vain. */
+  public readonly missingFiles: string[] = [];
   /** The absolute paths of the compose files, also of included and extended ones. */
   public readonly composeFiles: string[] = [];
 
@@ -83,6 +85,7 @@ export class Files {
     const dotEnv = path.join(folder, ".env");
     if (!files) recordFile(dotEnv);
     const exists = this.disk.stored.has(dotEnv) || isFile(dotEnv);
+    if (!files && !exists) this.missingFiles.push(dotEnv);
     const defaultFiles = exists ? [{ path: dotEnv, report: this.reportAt("", "") }] : [];
     this.variableFiles.push(...(files ?? defaultFiles).map(file => file.path));
     const values = this.disk.envFiles(files ?? defaultFiles, given);

@@ -1,10 +1,12 @@
-/** Warns about labels that are meant for this package, but have no effect. docs/compose.md lists the labels. */
+/** Reports labels that are meant for this package, but have no effect. docs/compose.md lists the labels. */
 import { isTypoOf } from "../../../common/typos";
+import type { DeployedBefore } from "../../hazard";
 import type { Service } from "../table";
 import { getOwnProperty, type Tree, treeOf } from "../tree";
 import type { TranslationContext } from "./context";
 
 const PREFIX = "digitalocean-swarm.";
+const RULE = "ignored-label";
 const VOLUME_LABELS = ["backup", "disposable"];
 export const SERVICE_LABELS = [
   ...VOLUME_LABELS,
@@ -27,21 +29,40 @@ export function valuesOfLabel({ labels, deploy }: Service, name: string): string
   return value.split(/[\s,]+/).filter(Boolean);
 }
 
-/** Warns about the labels in all sections of a translated compose file. */
-export function warnOfLabels(file: Readonly<Record<string, Tree>>, { warn }: TranslationContext): void {
+/** Reports the labels in all sections of a translated compose file. */
+export function reportLabels(
+  file: Readonly<Record<string, Tree>>,
+  { warn, addHazard }: TranslationContext,
+): void {
   for (const [section, definitions] of Object.entries(file))
     for (const [name, definition] of Object.entries(definitions)) {
-      const { labels, deploy } = treeOf(definition);
-      const places = { labels: treeOf(labels), "deploy.labels": treeOf(treeOf(deploy).labels) };
+      const places = labelsOf(definition);
       const all = { ...places.labels, ...places["deploy.labels"] };
 
       for (const [place, placed] of Object.entries(places))
         for (const key of Object.keys(placed)) {
           const advice = adviceFor(key, all, section);
-          if (advice) warn(`${section}.${name}.${place}.${key}`, `is ignored; ${advice}`);
+          if (!advice) continue;
+
+          const path = `${section}.${name}.${place}.${key}`;
+          const reason = `is ignored; ${advice}`;
+          // A label without the prefix may be meant for another tool.
+          if (SERVICE_LABELS.includes(key)) warn(path, reason);
+          else if (section !== "services") addHazard({ rule: RULE, subject: path, path, reason });
+          else addHazard({ rule: RULE, service: name, subject: key, path, reason, wasIn: hadLabel(key) });
         }
     }
 }
+
+function labelsOf(definition: unknown): Record<"labels" | "deploy.labels", Tree> {
+  const { labels, deploy } = treeOf(definition);
+  return { labels: treeOf(labels), "deploy.labels": treeOf(treeOf(deploy).labels) };
+}
+
+const hadLabel =
+  (key: string) =>
+  ({ definition }: DeployedBefore): boolean =>
+    !definition || Object.values(labelsOf(definition)).some(labels => Object.hasOwn(labels, key));
 
 /**
  * Returns how to correct a label, or `undefined` if the label works or is meant for another tool.

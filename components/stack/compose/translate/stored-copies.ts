@@ -88,16 +88,25 @@ export function warnOfStoredFiles(
   }
 }
 
-/** Warns about each key of the stack's `environment` that names no service, as happens after a service is renamed. */
-export function warnOfUnknownServices(
-  serviceNames: readonly string[],
-  { environment, warn }: TranslationContext,
+/**
+ * Reports each key of the stack's `environment` that names no service, as happens after a service is renamed.
+ * @param written - The services of all profiles.
+ */
+export function reportUnknownServices(
+  written: readonly string[],
+  deployed: readonly string[],
+  { environment, addHazard }: TranslationContext,
 ): void {
-  for (const service of Object.keys(environment).filter(name => !serviceNames.includes(name)))
-    warn(
-      `environment.${service}`,
-      "the compose files have no such service. Rename or remove this key in the stack's settings",
-    );
+  for (const key of Object.keys(environment).filter(name => !written.includes(name)))
+    addHazard({
+      rule: "environment-without-service",
+      subject: key,
+      path: `environment.${key}`,
+      reason: `the compose files have no such service, so no service gets these values. If you have renamed ${key}, rename this key in the stack's settings too. Otherwise remove the key`,
+      wasIn: ({ services }) => !services.includes(key),
+      // A service that was removed, and has no successor, needs no values.
+      isHarmlessAfter: services => services.includes(key) && deployed.every(name => services.includes(name)),
+    });
 }
 
 const isOverridden = (name: string, written: string, variables: Variables): boolean =>

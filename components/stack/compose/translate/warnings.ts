@@ -61,18 +61,24 @@ function isSwarmAware({ deploy = {}, command, environment, image = "" }: Service
 }
 
 /**
- * Warns about a misspelled or misplaced extension. Unknown `x-` keys are ignored, so a typo would silently have no effect.
+ * Reports a misspelled or misplaced extension. Unknown `x-` keys are ignored, so a typo would silently have no effect.
  * @param service - The service as written, before validation.
  */
-export function warnOfExtensions(name: string, service: Tree, { warn }: TranslationContext): void {
+export function warnOfExtensions(name: string, service: Tree, { warn, addHazard }: TranslationContext): void {
   for (const extension of SERVICE_EXTENSIONS) {
+    const report = (key: string, value: unknown, advice: string) => {
+      const path = `services.${name}.${key}`;
+      const reason = `is ignored; ${advice}`;
+      // A single value, or a key beside the real extension, may be the user's own.
+      if (typeof value !== "object" || extension in service) warn(path, reason);
+      else addHazard({ rule: "ignored-extension", subject: path, path, reason });
+    };
+
     for (const key of keysLike(extension, service).filter(key => key !== extension))
-      warn(`services.${name}.${key}`, `is ignored; did you mean ${extension}?`);
-    for (const key of keysLike(extension, treeOf(service.deploy)))
-      warn(
-        `services.${name}.deploy.${key}`,
-        `is ignored; \`${extension}\` belongs next to \`deploy\`, not under it`,
-      );
+      report(key, service[key], `did you mean ${extension}?`);
+    const deploy = treeOf(service.deploy);
+    for (const key of keysLike(extension, deploy))
+      report(`deploy.${key}`, deploy[key], `\`${extension}\` belongs next to \`deploy\`, not under it`);
   }
 
   for (const key of keysLike(LOCAL_VARIABLES, service))

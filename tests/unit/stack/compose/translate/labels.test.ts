@@ -1,12 +1,12 @@
-/** A label or an option without effect gives a warning. */
+/** A label or an option without effect is reported. */
 import { SERVICE_LABELS } from "../../../../../components/stack/compose/translate/labels";
 import { pageAt, PAGES } from "../../../../docs/pages";
 import { read, web } from "../../../helpers/compose/folder";
 
 function warningsOf(compose: string): string[] {
-  const { errors, warnings } = read({ "compose.yaml": compose, labels: "allow-5xx=true" });
+  const { errors, warnings, hazards } = read({ "compose.yaml": compose, labels: "allow-5xx=true" });
   expect(errors).toEqual([]);
-  return warnings;
+  return [...warnings, ...hazards.map(({ path, reason }) => `${path}: ${reason}`)];
 }
 
 test.each([
@@ -58,6 +58,13 @@ test.each([
   `${web("secrets: [a]")}secrets: { a: { driver: vault, driver_opts: { b: c } } }`,
 ])("%s gives no warning", compose => {
   expect(warningsOf(compose)).toEqual([]);
+});
+
+test("a label without the prefix is no hazard, because it may be meant for another tool", () => {
+  const labels = "labels: { role: database, digitalocean-swarm.rol: database }";
+  expect(read({ "compose.yaml": web(labels) }).hazards).toMatchObject([
+    { subject: "digitalocean-swarm.rol" },
+  ]);
 });
 
 test("the manual lists exactly the labels that give no warning", () => {

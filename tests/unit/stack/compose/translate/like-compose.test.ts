@@ -92,11 +92,20 @@ test.each([
   [`${SOCKET}, command: [--providers.docker]`, "only the containers of its own node.* `x-ports`"],
   ["volumes: ['/etc/timezone:/etc/timezone:ro']", "no /etc/timezone.* set `TZ`"],
   ["volumes: ['/srv/media:/media']", "/srv/media is a path on the node"],
-  ["x-port: ['a.example.com:80']", "x-port: is ignored; did you mean x-ports"],
-  ["x-Ports: ['a.example.com:80']", "x-Ports: is ignored; did you mean x-ports"],
-  ["deploy: { x-ports: ['a.example.com:80'] }", "belongs next to `deploy`"],
+  ["x-port: 8000", "x-port: is ignored; did you mean x-ports"],
 ])("%s gets a warning", (keys, warning) => {
   expect(of(keys)).toMatchObject({ errors: [], warnings: [expect.stringMatching(warning)] });
+});
+
+test.each([
+  ["x-port: ['a.example.com:80']", "is ignored; did you mean x-ports"],
+  ["x-Ports: ['a.example.com:80']", "is ignored; did you mean x-ports"],
+  ["deploy: { x-ports: ['a.example.com:80'] }", "belongs next to `deploy`"],
+])("%s is a hazard", (keys, reason) => {
+  expect(of(keys)).toMatchObject({
+    errors: [],
+    hazards: [{ reason: expect.stringMatching(reason) as string }],
+  });
 });
 
 test.each([
