@@ -123,12 +123,12 @@ describe.each(keptStates())("the cluster of %s", (title, kept) => {
   });
 });
 
-/** The states of 0.9.0 and of later releases. Their upgrade may have only the steps that any change of a script causes. */
-const RECENT_STATES = keptStates().filter(
-  ([title]) => !isBefore(title.replace(/-.*/, "") as Version, "0.9.0"),
-);
+const versionOf = (title: string) => title.replace(/-.*/, "") as Version;
 
-describe.each(RECENT_STATES)("the cluster of %s", (_title, kept) => {
+/** The states of 0.9.0 and of later releases. Their upgrade may have only the steps that any change of a script causes. */
+const RECENT_STATES = keptStates().filter(([title]) => !isBefore(versionOf(title), "0.9.0"));
+
+describe.each(RECENT_STATES)("the cluster of %s", (title, kept) => {
   test("gets new scripts, and nothing else changes", async () => {
     // With edited scripts, the steps are the same whether or not a script has changed since the release.
     const edited = path.dirname(withEditedScripts(path.join(dir, "edited")));
@@ -141,7 +141,8 @@ describe.each(RECENT_STATES)("the cluster of %s", (_title, kept) => {
         .sort();
     const timers = named(/-\d-(alerts|volume-backups)$/);
     // Up to 0.11.0, the join tokens in the state may be outdated, so they are read again.
-    const replaced = [...timers, ...named(/^manager-\d-scripts$/, /^rotation$/)].sort();
+    const tokens = isBefore(versionOf(title), "0.12.0") ? named(/^rotation$/) : [];
+    const replaced = [...timers, ...named(/^manager-\d-scripts$/), ...tokens].sort();
     const copiesOnWorkers = named(/^(worker|db)-\d-scripts$/);
     const updated = named(/^manager-\d-(backup|docker-api)$/, /-\d-leave$/, /-stack-(scripts|remove-\w+)$/);
 
