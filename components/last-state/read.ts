@@ -10,7 +10,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { reasonOf, UserError } from "../common/errors";
 import { log } from "../common/log";
-import { oncePerRun } from "../common/run";
+import { isPlugin, oncePerRun } from "../common/run";
 import { isStartedByCli } from "../surroundings/engine";
 import { revealSecrets } from "./secrets";
 import {
@@ -165,7 +165,8 @@ async function exportState(stack: string, withSecrets: boolean): Promise<Exporte
 
   const { stdout } = await promisify(execFile)("pulumi", args, {
     // With `main` in Pulumi.yaml, the program may run in the folder of another project, which can name another backend.
-    cwd: pulumi.runtime.getRootDirectory() || undefined,
+    // The plugin is not told the project's folder, and the SDK then returns a placeholder.
+    cwd: isPlugin() ? undefined : pulumi.runtime.getRootDirectory() || undefined,
     maxBuffer: Infinity,
     timeout: EXPORT_MS,
   });
