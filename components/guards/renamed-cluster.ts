@@ -6,7 +6,6 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { ownAliasesOf } from "../common/aliases";
 import { raise, UserError } from "../common/errors";
-import { log } from "../common/log";
 import { deferred, isPlugin, known, oncePerRun } from "../common/run";
 import { runningClustersIn } from "../last-state/cluster";
 import { lastState } from "../last-state/read";
@@ -47,12 +46,8 @@ export async function refuseRenamedCluster(
     return;
   }
 
-  const describeWait = () => {
-    const names = undeclared().map(urn => partsOf(urn).name);
-    const text = `the new cluster ${name} waits for the program to declare the running cluster ${names.join(", ")}`;
-    void log.info(text, undefined, undefined, true);
-  };
-  await waitInProgram(isComplete, describeWait);
+  const notice = `the new cluster ${name} waits for the program to declare each running cluster`;
+  await waitInProgram(isComplete, notice);
 
   // Of several clusters, a namesake is most likely the cluster that was moved.
   const omitted = undeclared().find(urn => partsOf(urn).name === name) ?? undeclared().at(0);

@@ -1,7 +1,7 @@
 /** Lets a `SwarmStack` look up its cluster's `SwarmIngress`, if both are defined in the same Pulumi program. */
 import type * as pulumi from "@pulumi/pulumi";
 
-import { oncePerRun } from "../common/run";
+import { deferred, oncePerRun } from "../common/run";
 
 /** The properties of a `SwarmIngress` that the `SwarmStack`s in the same program need. */
 export interface ProgramIngress {
@@ -21,6 +21,20 @@ const byCluster = oncePerRun(() => new Map<pulumi.Resource, ProgramIngress>());
 
 export function registerIngress(cluster: pulumi.Resource, ingress: ProgramIngress): void {
   byCluster().set(cluster, ingress);
+  const [, setDeclared] = declarationOn(cluster);
+  setDeclared(undefined);
 }
+
+const declarations = oncePerRun(() => new Map<pulumi.Resource, ReturnType<typeof deferred<undefined>>>());
+
+function declarationOn(cluster: pulumi.Resource): ReturnType<typeof deferred<undefined>> {
+  const declaration = declarations().get(cluster) ?? deferred<undefined>();
+  declarations().set(cluster, declaration);
+  return declaration;
+}
+
+/** Never resolves if the program declares no ingress on the cluster. */
+export const whenIngressIsDeclared = (cluster: pulumi.Resource): Promise<undefined> =>
+  declarationOn(cluster)[0];
 
 export const ingressOf = (cluster: pulumi.Resource): ProgramIngress | undefined => byCluster().get(cluster);

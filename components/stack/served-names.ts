@@ -8,7 +8,8 @@ import type { ValidationError } from "../common/errors";
 import { isPlugin, oncePerRun } from "../common/run";
 import { hadIngress } from "../last-state/ingress";
 import { wildcardOf } from "../network/ingress";
-import { ingressOf, type ProgramIngress } from "./program-ingress";
+import { waitInProgram } from "../surroundings/program-end";
+import { ingressOf, type ProgramIngress, whenIngressIsDeclared } from "./program-ingress";
 
 /** Records which stack serves each URL. There is one map for each cluster. */
 const owners = oncePerRun(() => new Map<pulumi.Resource, Map<string, string>>());
@@ -22,9 +23,15 @@ export async function unservedUrlErrors(
   stack: string,
   urls: Readonly<Record<string, string>>,
 ): Promise<ValidationError[]> {
-  // The ingress may not have been constructed yet, which is not an error. A Pulumi program that is not written for Node.js,
-  // or that uses `await`, may construct its `SwarmIngress` after its `SwarmStack`s.
-  const mayComeLater = isPlugin() || (await hadIngress());
+  // A Pulumi program that is not written for Node.js, or that uses `await`, may construct its `SwarmIngress` after its
+  // `SwarmStack`s. So wait for a running ingress: if the program has dropped it, the URLs would lose their proxy and records.
+  const isRunning = await hadIngress();
+  if (isRunning && Object.keys(urls).length > 0 && !ingressOf(cluster))
+    await waitInProgram(
+      whenIngressIsDeclared(cluster),
+      `the stack ${stack} waits for the program to declare its ingress`,
+    );
+  const mayComeLater = isPlugin() && !isRunning;
   const ingress = ingressOf(cluster);
   const stackByUrl = owners().get(cluster) ?? new Map<string, string>();
   owners().set(cluster, stackByUrl);
@@ -38,7 +45,7 @@ export async function unservedUrlErrors(
       ingress && whyNotServed(url.replace(/\/.*/, ""), ingress),
       !ingress &&
         !mayComeLater &&
-        "the cluster has no ingress; add `ingress` to its configuration, or a SwarmIngress",
+        "the cluster has no ingress; add `ingress` to its configuration, or a SwarmIngress. To do without an ingress, remove `x-ports`",
     ];
     return reasons.flatMap(reason => (reason ? { path: `services.${service}.x-ports`, reason } : []));
   });

@@ -1,4 +1,5 @@
 /** Waits for something that the user's program may never do. Pulumi tells a component nothing about the program's end. */
+import { log } from "../common/log";
 import { isPlugin } from "../common/run";
 import { isStartedByCli } from "./engine";
 import { hasEngine } from "./mocked";
@@ -15,16 +16,19 @@ const QUIET_SECONDS = 3;
  * Node.js emits `beforeExit` once a program has nothing left to do. Pulumi's SDK reports the program's end only at the
  * second such event, and not at all after an error. So a caller can still fail the update before Pulumi deletes anything.
  *
- * @param onSlowWait - Is called once, if the wait takes more than a moment.
+ * @param notice - Says what is waited for, if the wait takes more than a moment.
  */
-export async function waitInProgram(event: Promise<unknown>, onSlowWait: () => void): Promise<void> {
+export async function waitInProgram(event: Promise<unknown>, notice: string): Promise<void> {
   const seesEnd = isStartedByCli() && !isPlugin();
   const limitWithEngine = seesEnd ? BUSY_SECONDS : BLIND_SECONDS;
 
   let stop = (): void => undefined;
   const stopped = new Promise<void>(resolve => (stop = () => resolve()));
   const limit = setTimeout(stop, hasEngine() ? limitWithEngine * 1000 : 0);
-  const notice = setTimeout(onSlowWait, QUIET_SECONDS * 1000).unref();
+  const noticeTimer = setTimeout(
+    () => void log.info(notice, undefined, undefined, true),
+    QUIET_SECONDS * 1000,
+  ).unref();
   if (seesEnd) {
     limit.unref();
     process.once("beforeExit", stop);
@@ -32,7 +36,7 @@ export async function waitInProgram(event: Promise<unknown>, onSlowWait: () => v
 
   await Promise.race([event, stopped]).finally(() => {
     clearTimeout(limit);
-    clearTimeout(notice);
+    clearTimeout(noticeTimer);
     process.off("beforeExit", stop);
   });
 }

@@ -12,6 +12,11 @@ type Args = Partial<SwarmIngressArgs>;
 
 const ADDRESS = "198.51.100.1";
 
+function shop(cluster: SwarmCluster["access"], hosts: string[]): SwarmStack {
+  const web = { image: "nginx", "x-ports": hosts.map(host => `${host}:80`) };
+  return new SwarmStack("shop", { cluster, compose: JSON.stringify({ services: { web } }) });
+}
+
 /** Runs an ingress without a load balancer, and a stack that serves the host names. */
 async function up(args: Args, hosts: string[], last?: Recording): Promise<Recording> {
   const world = await startRecording({ answers: last && after(last) });
@@ -19,8 +24,7 @@ async function up(args: Args, hosts: string[], last?: Recording): Promise<Record
     const cluster = new SwarmCluster("demo", { ...CLUSTER, ...ONE_NODE }).access;
     const defaults = { cluster, domain: "example.org", loadBalancer: false };
     const { access } = new SwarmIngress("ingress", { ...defaults, ...args });
-    const web = { image: "nginx", "x-ports": hosts.map(host => `${host}:80`) };
-    return new SwarmStack("shop", { cluster: access, compose: JSON.stringify({ services: { web } }) });
+    return shop(access, hosts);
   });
   return world;
 }
@@ -75,6 +79,16 @@ describe("a record that the arguments no longer ask for", () => {
     jest.spyOn(served, "servedHosts").mockResolvedValue(answer);
     expect(namesIn(await up({}, [], last))).toEqual(names);
   });
+});
+
+test("the ingress cannot be removed with its records while a stack has `x-ports`", async () => {
+  const last = await up({}, ["example.org"]);
+  const withoutIngress = async (hosts: string[]) => {
+    await startRecording({ answers: after(last) });
+    await waitForProgram(() => shop(new SwarmCluster("demo", { ...CLUSTER, ...ONE_NODE }).access, hosts));
+  };
+  await expect(withoutIngress(["example.org"])).rejects.toThrow(/has no ingress.*remove `x-ports`/);
+  await withoutIngress([]);
 });
 
 test("after a change to `dns: elsewhere`, the records stay as they are, and Pulumi never deletes them", async () => {
