@@ -7,8 +7,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { ownAliasesOf } from "../common/aliases";
 import { raise, UserError } from "../common/errors";
 import { deferred, isPlugin, known, oncePerRun } from "../common/run";
-import { runningClustersIn } from "../last-state/cluster";
-import { lastState } from "../last-state/read";
+import { firstStoredUrn, lastRunningClusters } from "../last-state/last-cluster";
 import { partsOf } from "../last-state/renaming";
 import { waitInProgram } from "../surroundings/program-end";
 import { NEW_CLUSTER_ADVICE } from "./fixed-settings";
@@ -31,13 +30,12 @@ export async function refuseRenamedCluster(
   name: string,
   parent?: pulumi.Resource,
 ): Promise<void> {
-  const state = await lastState();
-  const running = runningClustersIn(state);
+  const running = await lastRunningClusters();
   if (running.length === 0) return;
 
   // The cluster's own `urn` waits for this check. Like Pulumi, prefer the current URN, and then the first alias.
   const urns = (await known([pulumi.createUrn(name, CLUSTER_TYPE, parent), ...ownAliasesOf(cluster)])) ?? [];
-  const storedUrn = urns.find(urn => state.has(urn));
+  const storedUrn = await firstStoredUrn(urns);
   const undeclared = () => running.filter(urn => !declared().has(urn));
   const [isComplete, setComplete] = allDeclared();
   if (storedUrn !== undefined && running.includes(storedUrn)) {
@@ -79,7 +77,7 @@ function aliasFor(formerUrn: string, urn: string): string {
  * @throws InvalidArgsError if no running cluster has this name.
  */
 export async function refuseRenameInConfig(name: string): Promise<void> {
-  const names = runningClustersIn(await lastState()).map(urn => partsOf(urn).name);
+  const names = (await lastRunningClusters()).map(urn => partsOf(urn).name);
   if (names[0] === undefined || names.includes(name)) return;
 
   const reason = `is ${name}, and the running cluster is ${names[0]}. This edit would delete that cluster and its data. Set the name back to ${names[0]}. ${NEW_CLUSTER_ADVICE}`;
