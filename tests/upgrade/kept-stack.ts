@@ -70,6 +70,8 @@ const NO_TRIGGERS = [
   "http_ranges",
   "origin",
   "was_deployed",
+  "hazards",
+  "env_sources",
 ];
 /** The contents of a stack's configs, or their versions. No kept stack has secrets. */
 interface ByKind {
