@@ -9,6 +9,7 @@ import type { TranslationContext } from "./context";
 import { FolderKinds } from "./folder-kinds";
 import { type Awaited, awaitedIn, checkLifecycle } from "./lifecycle";
 import { LocalMounts } from "./local-mounts";
+import { reportLostLogins } from "./logins";
 import { Routes } from "./routes";
 import { translate } from "./service";
 import { withLoopbackHostEntry } from "./service-names";
@@ -56,14 +57,14 @@ export function startFileTranslation(
 
 /**
  * Checks and translates each service.
- * @param lastDeployed - The last deployed compose file as JSON, with secrets masked.
+ * @param lastDeployed - The triggers of the last deployment as JSON. The first is its compose file, with secrets masked.
  */
 export function translateServices(
   { file, builds, awaited, routes, localMounts }: FileTranslation,
   lastDeployed: string,
   translation: TranslationContext,
 ): Record<string, Tree> {
-  return mapValues(file.services ?? {}, (service, name) => {
+  const services = mapValues(file.services ?? {}, (service, name) => {
     if (!service.image && !getOwnProperty(builds, name))
       translation.addError(
         `services.${name}.image`,
@@ -85,6 +86,9 @@ export function translateServices(
     warnOfPrivateFiles(name, mounted, translation);
     return translate(name, mounted, awaited.completed.has(name), translation);
   });
+
+  reportLostLogins(services, lastDeployed, translation);
+  return services;
 }
 
 /** Returns the top-level keys other than `services`. Call this function after the services have been translated. */

@@ -148,10 +148,12 @@ function parseRoute(text: string): Route | string {
 const urlOf = ({ host, path }: Route): string => `${host}${path}`;
 
 /**
- * Returns the name of a route's router and service in Traefik. scripts/model/traefik.py must compute the same name.
+ * Returns the name of a URL's router and service in Traefik. scripts/model/traefik.py must compute the same name.
  */
-const routerOf = (route: Route): string =>
-  urlOf(route).replace("*", "").replaceAll(".", "_").replaceAll("/", "__");
+export const routerOfUrl = (url: string): string =>
+  url.replace("*", "").replaceAll(".", "_").replaceAll("/", "__");
+
+const routerOf = (route: Route): string => routerOfUrl(urlOf(route));
 
 /** Returns the Traefik labels that define a route's router and service. */
 function labelsOf(route: Route): [string, string][] {
