@@ -89,8 +89,8 @@ export interface SwarmStackArgs {
   /**
    * Whether a service with `x-ports` and no health check gets requests only once it responds, so that its old task can serve until
    * then. A release then also fails if a page turns into 400, 403 or 404, or loses most of its scripts and styles. A 500 gets
-   * 10 seconds instead of a minute. A change restarts no task: it applies from each service's next version. `init` turns it on.
-   * @default false
+   * 10 seconds instead of a minute. A change restarts no task: it applies from each service's next version.
+   * @default true
    */
   readonly readinessCheck?: boolean;
   /**

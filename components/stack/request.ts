@@ -38,7 +38,8 @@ export function requestOf(context: StackContext, plan: Plan): Request {
   const { real } = plan;
   const { redeploy = "", prune = true, rollback = true } = args;
 
-  // A further key would deploy the stacks of earlier versions again.
+  // A further key would deploy the stacks of earlier versions again. So would the default of `readinessCheck`, which is
+  // therefore among the details.
   const settings = {
     redeploy,
     prune,
@@ -96,6 +97,7 @@ function detailsOf(context: StackContext, { real, redacted }: Plan): object {
     // Without an ingress, these ports and the manager's address make up the stack's URLs.
     http_ranges: pulumi.output(context.openPorts).apply(open => httpRanges(open ?? ALL_PORTS)),
     setting_prefix: context.settingPrefix,
+    readiness_check: context.args.readinessCheck ?? true,
     was_deployed: context.history.then(last => Boolean(last.deployedFor ?? last.savedMounts?.wasDeployed)),
     // The record of a release stores only values that these files show. The second is that of the last deployment.
     shown: redacted.apply(async ({ file }) => [

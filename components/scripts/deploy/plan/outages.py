@@ -8,7 +8,7 @@ from model.service import Lifecycle
 from model.spec import ServiceSpec
 from model.swarm import Swarm
 from model.traefik import routed_ports, urls_of
-from shared.service_labels import INGRESS_LABEL
+from shared.service_labels import INGRESS_LABEL, NO_SHELL_LABEL
 
 START_FIRST = {"Parallelism": 1, "Order": "start-first"}
 IF_REBUILT = "if the rebuilt image differs, "
@@ -33,9 +33,9 @@ def with_rollback_order(spec: ServiceSpec) -> ServiceSpec:
 
 
 def may_get_readiness_check(spec: ServiceSpec) -> bool:
-    """Returns whether a service has a route, and neither defines nor disables a health check."""
+    """Returns whether a service has a route, must listen, and neither defines nor disables a health check."""
     test = (spec.template.container.get("Healthcheck") or {}).get("Test")
-    return bool(routed_ports(spec)) and not test and not spec.has_health_check
+    return bool(routed_ports(spec)) and spec.may_listen and not test and not spec.has_health_check
 
 
 def exclusive_resources(spec: ServiceSpec) -> Iterator[tuple[str, str]]:
@@ -196,7 +196,11 @@ def outage_of(
         reasons.append("the service has no `healthcheck`")
         edits.append("a `healthcheck`")
     if may_get_readiness_check(spec) and request.readiness_check:
-        reasons.append("its image could not run /bin/sh for the readiness check")
+        reasons.append(
+            "its image could not run /bin/sh for the readiness check"
+            if spec.label(NO_SHELL_LABEL)
+            else "it gets the readiness check only with its next version"
+        )
     elif may_get_readiness_check(spec):
         edits[-1] += f" (or set `{request.setting('readinessCheck')}` to true)"
     if not is_rolling and (resources or not spec.takes_requests):

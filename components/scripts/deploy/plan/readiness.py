@@ -13,7 +13,7 @@ from deploy.plan.operations import Plan, ServicePlan
 from deploy.plan.outages import may_get_readiness_check, with_update_order
 from model.spec import NANOSECONDS, READINESS_CHECK, ServiceSpec
 from model.swarm import Swarm
-from model.traefik import port_of, routed_ports, urls_of
+from model.traefik import port_of, routed_ports, routes_of, urls_of
 from shared.service_labels import NO_SHELL_LABEL
 
 SHELL = "/bin/sh"
@@ -93,8 +93,10 @@ def with_readiness_checks(plan: Plan, swarm: Swarm, with_shell: Collection[str])
 
 
 def with_check(spec: ServiceSpec, swarm: Swarm) -> ServiceSpec:
-    """Returns the spec with a health check that passes once all of the service's routed ports respond."""
-    ports = routed_ports(spec)
+    """Returns the spec with a health check that passes once the service's routed ports respond. A port
+    whose URLs may fail can stay closed, so it counts only if the service has no other port."""
+    required = {port_of(spec, route.url) for route in routes_of(spec) if not route.allows_5xx}
+    ports = [port for port in routed_ports(spec) if port in required] or routed_ports(spec)
     urls = [next(url for url in urls_of(spec) if port_of(spec, url) == port) for port in ports]
     intervals = (
         {"StartInterval": START_INTERVAL, "Interval": 60 * NANOSECONDS}

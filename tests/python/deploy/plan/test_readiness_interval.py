@@ -1,4 +1,4 @@
-"""How often a starting task is checked, and what happens to the readiness checks that 0.9.0 has deployed."""
+"""What the readiness check waits for and how often, and what happens to the services of earlier versions."""
 
 from collections import defaultdict
 from dataclasses import replace
@@ -68,3 +68,37 @@ def test_a_rollback_does_not_list_the_interval(upgraded):
     upgraded.release(web(2, deploy=ROUTE))
     assert upgraded.web.first_check_seconds == 0.25
     assert upgraded.roll_back().changes == ["shop_web: image"]
+
+
+def test_a_service_from_before_the_check_keeps_its_spec_until_its_next_version():
+    shop = CheckedShop()
+    shop.run(Shop.plan(shop, request(web(1, deploy=ROUTE))).services["shop_web"].spec)
+    before = shop.services["shop_web"]
+
+    assert actions(shop.release(web(1, deploy=ROUTE))) == {"web": Action.KEEP}
+    assert shop.services["shop_web"] == before
+    shop.release(web(2, deploy=ROUTE))
+    assert shop.web.readiness_ports == [8000]
+
+
+DEBUGGER = {
+    ROUTES_LABEL: "shop.example.org debug.example.org",
+    "traefik.http.routers.debug_example_org.rule": "Host(`debug.example.org`)",
+    "traefik.http.routers.debug_example_org.service": "debug",
+    "traefik.http.services.debug.loadbalancer.server.port": "9229",
+}
+
+
+@pytest.mark.parametrize(
+    ("labels", "ports"),
+    [
+        (DEBUGGER, [8000, 9229]),
+        ({**DEBUGGER, "digitalocean-swarm.allow-5xx": "debug.example.org"}, [8000]),
+        ({"digitalocean-swarm.allow-5xx": "true"}, [8000]),
+        ({"digitalocean-swarm.listens": "false"}, []),
+    ],
+)
+def test_the_check_does_not_wait_for_a_port_that_may_stay_closed(labels, ports):
+    shop = CheckedShop()
+    shop.release(web(1, deploy={"labels": {**ROUTE["labels"], **labels}}))
+    assert shop.web.readiness_ports == ports
