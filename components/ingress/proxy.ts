@@ -213,8 +213,7 @@ export function proxyFile({ form, timeoutSeconds, accessLog, images }: ProxySett
   const constraint =
     "node" in form ? `node.labels.digitalocean-swarm.node == ${form.node}` : "node.role == manager";
 
-  // The data-loss check ignores the volumes of global services, so the proxy's volumes never block the removal of a
-  // node.
+  // The data-loss check counts the proxy as an agent, so its volumes never block the removal of a node.
   const deploy = { mode: "global", placement: { constraints: [constraint] } };
   const stop_grace_period = `${graceSeconds + 5}s`;
   const file = {

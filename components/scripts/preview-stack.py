@@ -72,6 +72,7 @@ def planned_messages(who: str, request: Request, generation: int) -> dict[str, l
             *losses.notes(),
         ],
         "warnings": [
+            *(f"the deployment would be refused: {refusal}" for refusal in plan.refusals_in_preview),
             *rollback_warnings(request, live_release, plan),
             *(warning.text for warning in plan.warnings if warning.is_in_preview),
             *(warning.text for warning in outage_warnings(request, plan, swarm, uncertain, losses.services)),

@@ -44,6 +44,12 @@ test.each([
     "services.db: its 3 replicas do not fit on one node",
     { file: withService(CONSTRAINED, "db", { replicas: 1 }) },
   ],
+  ["services.db: may be a database", { file: withService(CONSTRAINED, "db", { replicas: 1 }) }],
+  ["services.web: may be a database", { file: withService(CONSTRAINED, "web", { isApplication: true }) }],
+  [
+    "services.db: it spreads its replicas. Set `deploy.replicas: 1`",
+    { file: withService(CONSTRAINED, "db", { replicas: 1 }) },
+  ],
 ])("the advice is followed: %s", (line, remedy) => expect(remedyOf(line)).toMatchObject(remedy));
 
 test("a command with placeholders is no advice to follow", () => {

@@ -70,7 +70,14 @@ function serviceRemedy(
     const port = service.port === "host" ? undefined : service.port;
     return { text: `let ${key} need no room`, file: withService(file, key, { port, reserves: undefined }) };
   }
-  if (reason.kind === "crowded")
+  if (reason.kind === "spread") {
+    const changes = reason.line.includes("`deploy.replicas: 1`") ? { replicas: 1 } : { spread: undefined };
+    return { text: `keep ${key} on one node`, file: withService(file, key, changes) };
+  }
+  // Both ways out are tried. The service `db` stays a database, whose upgraded files a rollback must keep.
+  if (reason.kind === "database" && key !== "db" && !service.format)
+    return { text: `declare ${key} an application`, file: withService(file, key, { isApplication: true }) };
+  if (reason.kind === "crowded" || reason.kind === "database")
     return { text: `lower the replicas of ${key}`, file: withService(file, key, { replicas: 1 }) };
   const previous = deployed?.services[key].constraint;
   const constraint = JSON.stringify(previous) === JSON.stringify(service.constraint) ? undefined : previous;

@@ -81,6 +81,7 @@ function deploy(namespace: Namespace, workload: Workload): object {
     resources: workload.reserves && { reservations: { memory: "8m" } },
     labels: {
       ...(unmount && { [UNMOUNT_LABEL]: unmount }),
+      ...(workload.isApplication && { "digitalocean-swarm.role": "application" }),
       ...(workload.slow && { "digitalocean-swarm.lifecycle": "one-off" }),
     },
     // A task that exits keeps the default of 5 s: on a busy machine its exit may be noticed after more than a second.

@@ -236,8 +236,12 @@ const slowRuns: Changes = service => {
   ];
 };
 
-const upgrades: Changes = ({ format = 0, mounts, preStart, replicas: count }) =>
-  format < NEWEST_FORMAT && count === 1 && !preStart && mounts.some(({ readOnly }) => !readOnly)
+const upgrades: Changes = ({ format = 0, isApplication, mounts, preStart, replicas: count }) =>
+  format < NEWEST_FORMAT &&
+  count === 1 &&
+  !isApplication &&
+  !preStart &&
+  mounts.some(({ readOnly }) => !readOnly)
     ? [["upgrade its files while cron crashes", { format: format + 1 }]]
     : [];
 

@@ -42,6 +42,8 @@ export interface Service {
   readonly mounts: readonly Mount[];
   /** The values of the label that permits it to stop mounting something. */
   readonly unmount: readonly Source[];
+  /** Whether it has the label with which its replicas may write to the same files. */
+  readonly isApplication?: boolean;
   readonly healthcheck: boolean;
   readonly preStart: boolean;
   readonly constraint?: { readonly operator: "==" | "!="; readonly node: string };

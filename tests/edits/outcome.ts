@@ -9,7 +9,7 @@ export type Reason = { readonly line: string } & (
   | { readonly kind: "unmount"; readonly service: string; readonly names: readonly string[] }
   | { readonly kind: "move"; readonly name: string; readonly hostname: string }
   | { readonly kind: "owner" | "absent"; readonly volume: string }
-  | { readonly kind: "excluded" | "crowded" | "full"; readonly service: string }
+  | { readonly kind: "excluded" | "crowded" | "full" | "database" | "spread"; readonly service: string }
   | { readonly kind: "other" }
 );
 
@@ -37,6 +37,8 @@ function readReason(line: string): Reason {
   // Hostnames are in lower case, unlike the placeholder NODE.
   const [, name, hostname] = /digitalocean-swarm volumes move ([\w/-]+) ([a-z][a-z\d-]*)/.exec(line) ?? [];
   if (service && names) return { line, kind: "unmount", service, names: names.split(/, ?/) };
+  if (service && line.includes("may be a database")) return { line, kind: "database", service };
+  if (service && line.includes("spreads its replicas")) return { line, kind: "spread", service };
   if (service && line.includes("which its constraints exclude")) return { line, kind: "excluded", service };
   if (service && line.includes("do not fit on one node")) return { line, kind: "crowded", service };
   if (service && line.includes("there is no room on")) return { line, kind: "full", service };

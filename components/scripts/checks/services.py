@@ -228,7 +228,7 @@ def misplaced_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
         return
 
     # If the service is labelled as disposable, only its tmpfs volumes are checked.
-    persistent_volumes = spec.mounted if spec.may_have_data else frozenset()
+    persistent_volumes = spec.mounted if spec.may_be_pinned else frozenset()
     for name in sorted(persistent_volumes | spec.in_memory):
         # A name with a template, such as `{{.Task.Slot}}`, stands for several volumes.
         if "{{" in name:

@@ -118,7 +118,7 @@ def reasons_not_to_restart(swarm: Swarm, service: Service) -> Iterator[str]:
         yield "it is scaled to 0. Set its `deploy.replicas`, and deploy"
     if not nodes:
         yield "no node could start its new tasks. `digitalocean-swarm status` says why"
-    if spec.data and not spec.is_pinned and len(nodes) > 1:
+    if spec.data and spec.may_be_pinned and not spec.is_pinned and len(nodes) > 1:
         yield (
             "the service could start without its data on another node. Add a placement constraint for the"
             " node that has the data"

@@ -63,7 +63,7 @@ def inspect_swarm(who: str, stack: str = "") -> Swarm:
     who: the prefix of log messages."""
 
     def affects_placement(spec: ServiceSpec) -> bool:
-        has_unpinned_data = spec.may_have_data and bool(spec.mounted) and not spec.is_pinned
+        has_unpinned_data = bool(spec.mounted if spec.may_be_pinned else spec.data) and not spec.is_pinned
         return spec.stack != stack and (has_unpinned_data or spec.needs_room)
 
     nodes = list_objects(who, "nodes")

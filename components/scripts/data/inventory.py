@@ -31,15 +31,16 @@ class Inventory:
         node, and on other nodes that have run the service."""
         for service in self.swarm.services.values():
             spec = service.spec
+            data = {name for name in spec.data if not self.swarm.is_guest(service, name)}
             # Label a single-replica service's node, for the data that no placement constraint (pin) covers
             # yet.
-            for name in sorted(spec.data - spec.pins.keys()):
+            for name in [] if spec.mode.is_global else sorted(data - spec.pins.keys()):
                 data_node = self.swarm.data_node(service)
                 if spec.replicas <= 1 and data_node and not service.is_stopped_and_never_mounted(name):
                     self.label_copy(data_node, name)
             # An unconstrained service may have left a copy on every node where it had a container.
-            for task in service.tasks if spec.data and not spec.is_pinned else []:
-                for name in sorted(spec.data & {mount.name or "" for mount in task.template.mounts}):
+            for task in service.tasks if data and not spec.is_pinned else []:
+                for name in sorted(data & {mount.name or "" for mount in task.template.mounts}):
                     node = self.swarm.node(task.node_id)
                     if node and task.has_container and name not in node.copies:
                         self.label_copy(node, name, is_first=False)

@@ -11,8 +11,9 @@ from dataclasses import replace
 
 from model.copy import CopyState
 from model.mounts import DISPOSABLE_LABEL
-from model.records import protected_data, writers_on
+from model.records import global_writers_on, protected_data, writers_on
 from model.swarm import Node, Swarm
+from shared.words import file_name, to_file
 
 
 def data_in_the_way(swarm: Swarm, node: Node, leaves_first: bool = False) -> str:
@@ -35,13 +36,9 @@ def data_in_the_way(swarm: Swarm, node: Node, leaves_first: bool = False) -> str
         )
 
     quoted = shlex.quote(names[0])
-    source = f" --from {node.hostname}" if len(swarm.nodes_with(names[0])) > 1 else ""
-    target = next((successor.hostname for successor in successors(swarm, node)), "NODE")
     caveat = " Deploy that label first, without the edit that removes this node." if leaves_first else ""
     lines += [
-        f"  - Remove the abandoned copy: digitalocean-swarm volumes remove {quoted} --from {node.hostname}"
-        if node.has(names[0], CopyState.ABANDONED)
-        else f"  - Move it: digitalocean-swarm volumes move {quoted} {target}{source}",
+        f"  - {first_advice(swarm, node, names[0])}",
         f"  - If it is a cache, give the volume or its service the label {DISPOSABLE_LABEL}=true.{caveat}",
         f"  - Allow its deletion: add {quoted} to the cluster's deleteData",
     ]
@@ -85,6 +82,28 @@ def is_needed(swarm: Swarm, node: Node, name: str) -> bool:
     return any(is_fallback or user.spec.pins.get(name, copy_id) == copy_id for user in swarm.users(name))
 
 
+def first_advice(swarm: Swarm, node: Node, name: str) -> str:
+    """Returns the way to get a volume or path off a node without losing files that are needed."""
+    quoted = shlex.quote(name)
+    if node.has(name, CopyState.ABANDONED):
+        return f"Remove the abandoned copy: digitalocean-swarm volumes remove {quoted} --from {node.hostname}"
+    if global_writers_on(swarm, node, name):
+        return f"A global service's data cannot be moved. {how_to_save(node, name)}"
+
+    source = f" --from {node.hostname}" if len(swarm.nodes_with(name)) > 1 else ""
+    target = next((successor.hostname for successor in successors(swarm, node)), "NODE")
+    return f"Move it: digitalocean-swarm volumes move {quoted} {target}{source}"
+
+
+def how_to_save(node: Node, name: str) -> str:
+    """Returns the advice for data that cannot leave its node."""
+    archive = to_file(file_name(f"{node.hostname}/{name}") + ".tar")
+    return (
+        "Save it, and then list it in the cluster's deleteData: digitalocean-swarm volumes export --stop"
+        f" {shlex.quote(name)} --from {node.hostname} {archive}"
+    )
+
+
 def describe_use_of_copy(swarm: Swarm, node: Node, name: str) -> str:
     """Returns a phrase for an error message that says how a node's copy of a volume or path is used."""
     state = node.copies[name].state
@@ -102,8 +121,7 @@ def describe_use_of_copy(swarm: Swarm, node: Node, name: str) -> str:
 
 
 def volumes_of_global_services(swarm: Swarm, node: Node) -> list[str]:
-    """Returns the volumes and paths that global services write to on a node, and that are deleted with the
-    node."""
+    """Returns the volumes and paths that global services write to on a node, and that are not data."""
     return sorted(
         f"{name} of {service.name}"
         for service in swarm.services.values()

@@ -29,7 +29,7 @@ def pin_services(inventory: Inventory, chosen: Callable[[ServiceSpec], bool] = i
     swarm = inventory.save().swarm
     for service in swarm.services.values():
         spec = service.spec
-        if not (spec.mounted and spec.may_have_data and chosen(spec)):
+        if not (spec.mounted and spec.may_be_pinned and chosen(spec)):
             continue
         data_node = swarm.data_node(service)
         if data_node and spec.replicas <= 1 and not spec.mode.is_job:
@@ -107,14 +107,14 @@ def announce_drains(who: str, swarm: Swarm, node_ids: Optional[set[str]] = None)
 
 def services_with_data(swarm: Swarm, node_ids: Optional[set[str]]) -> list[Service]:
     """Returns the services that run on these nodes, and that either write to a volume or path or are
-    constrained to a node with such data.
+    constrained to a node with such data. Global services are left out, because a drain does not move them.
 
     node_ids: None means all nodes.
     """
     return [
         service
         for service in swarm.services.values()
-        if service.spec.data or service.spec.is_pinned
+        if (service.spec.data or service.spec.is_pinned) and not service.spec.mode.is_global
         if any(task.is_running and (node_ids is None or task.node_id in node_ids) for task in service.tasks)
     ]
 

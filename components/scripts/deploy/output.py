@@ -14,7 +14,6 @@ from deploy.plan.pre_start import unawaited_hook_notes
 from deploy.plan.summary import summarize
 from deploy.prepare import Prepared
 from model.backups import OFF, global_data_without_backups, mode_of
-from model.mounts import DISPOSABLE_LABEL
 from model.ports import port_routes
 
 
@@ -45,13 +44,12 @@ def print_plan(client: StackClient, prepared: Prepared) -> None:
             f"note: no backup is set up for {', '.join(names)}: see `volumeBackups` in docs/backups.md"
         )
 
-    for spec in (service.spec for service in plan.services.values()):
+    for spec in (service.spec for service in plan.services.values() if service.action is Action.CREATE):
         for name in global_data_without_backups(swarm, spec):
             if name not in plan.locations and mode_of([spec], name) != OFF:
                 console.say(
-                    f"note: {name} is not backed up, because {spec.name} is global. If its files matter,"
-                    f" remove `mode: {spec.mode.in_compose}`. Otherwise give the service the label"
-                    f" {DISPOSABLE_LABEL}=true"
+                    f"note: {name} is not backed up, and is deleted with each node, because {spec.name}"
+                    ' counts as an agent: see "Global services" in docs/data.md'
                 )
 
     for tag in sorted(tag for tag, lookup in facts.lookups.items() if lookup.error):

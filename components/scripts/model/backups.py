@@ -57,11 +57,11 @@ def backup_targets(swarm: Swarm) -> Iterator[Target]:
 
 
 def global_data_without_backups(swarm: Swarm, spec: ServiceSpec) -> list[str]:
-    """Returns the writable volumes and paths of a global service that get no backups, because no node tracks
-    them as data. Omits what the user has labelled as disposable. Empty for other services."""
+    """Returns the writable volumes and paths of an agent that get no backups, because no node tracks them as
+    data. Omits what the user has labelled as disposable. Empty for other services."""
     if not spec.mode.is_global or has_disposable_label(spec.body):
         return []
-    # For a global service, `disposable` has all writable volumes and paths, with or without the label.
+    # For an agent, `disposable` has all writable volumes and paths, with or without the label.
     unlabelled_names = spec.disposable - spec.marked_disposable
     return sorted(name for name in unlabelled_names if not swarm.nodes_with(name))
 

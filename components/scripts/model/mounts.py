@@ -5,8 +5,9 @@ import posixpath
 import re
 from typing import Optional
 
+from model.agents import is_agent, is_ingress
 from shared.engine import Json
-from shared.service_labels import OWNER_LABEL, is_off
+from shared.service_labels import is_off
 
 # A label for a volume or a service, which says that its files may be lost, like those of a cache.
 DISPOSABLE_LABEL = "digitalocean-swarm.disposable"
@@ -26,7 +27,7 @@ SYSTEM = re.compile(
 
 def data_of(spec: Json) -> set[str]:
     """Returns the local volumes and host paths that a service's replicas write to."""
-    if not may_have_data(spec):
+    if has_disposable_label(spec) or is_global_agent(spec):
         return set()
     return names_of(
         [mount for mount in mounts_of(spec) if not mount.get("ReadOnly") and not is_disposable_mount(mount)]
@@ -36,7 +37,7 @@ def data_of(spec: Json) -> set[str]:
 def persistent_of(spec: Json) -> set[str]:
     """Returns the names of all places in which a service writes files that should outlive its containers. A
     new image may upgrade those files. Unlike `data_of`, this also counts network volumes, the volumes of
-    other drivers, and the mounts of a global service."""
+    other drivers, and the mounts of an agent."""
     if has_disposable_label(spec) or is_ingress(spec):
         return set()
     return persistent_names_of(
@@ -69,21 +70,21 @@ def network_share_of(mount: Json) -> Optional[str]:
 
 def disposable_of(spec: Json) -> set[str]:
     """Returns the volumes and paths that a service writes to but that do not count as data, because they are
-    labelled as disposable or because the service is global."""
+    labelled as disposable or because the service is an agent."""
     return names_of([mount for mount in mounts_of(spec) if not mount.get("ReadOnly")]) - data_of(spec)
 
 
 def marked_disposable(spec: Json) -> set[str]:
     """Returns the volumes and paths of a service that are explicitly safe to lose.
 
-    A global service may mount another service's data, so only its volumes with the disposable label count.
+    An agent may mount another service's data, so only its volumes with the disposable label count.
     The exception is the ingress proxy, which can recreate all its files."""
-    if not is_global(spec) or is_ingress(spec):
+    if not is_global_agent(spec) or is_ingress(spec):
         return disposable_of(spec)
     return names_of([mount for mount in mounts_of(spec) if is_disposable_mount(mount)])
 
 
-def may_have_data(spec: Json) -> bool:
+def may_be_pinned(spec: Json) -> bool:
     return not is_global(spec) and not has_disposable_label(spec)
 
 
@@ -91,9 +92,8 @@ def has_disposable_label(spec: Json) -> bool:
     return is_disposable(spec) or is_disposable(spec["TaskTemplate"].get("ContainerSpec") or {})
 
 
-def is_ingress(spec: Json) -> bool:
-    """Returns whether a service is a part of the ingress's proxy, which can recreate all its files."""
-    return ":SwarmIngress$" in (spec.get("Labels") or {}).get(OWNER_LABEL, "")
+def is_global_agent(spec: Json) -> bool:
+    return is_global(spec) and is_agent(spec)
 
 
 def is_global(spec: Json) -> bool:

@@ -20,7 +20,7 @@ def is_disposable(swarm: Swarm, name: str) -> bool:
 
 
 def needs_no_data_label(swarm: Swarm, name: str) -> bool:
-    """Returns whether a volume or path is written only by global services, or through disposable mounts."""
+    """Returns whether a volume or path is written only by agents, or through disposable mounts."""
     return not swarm.writers(name) and any(name in user.spec.disposable for user in swarm.users(name))
 
 
@@ -67,6 +67,15 @@ def writers_on(swarm: Swarm, node: Node, name: str) -> list[str]:
     return sorted(
         service.name for service in swarm.writers(name) if uses_node(service) and not service.spec.is_run
     )
+
+
+def global_writers_on(swarm: Swarm, node: Node, name: str) -> list[Service]:
+    """Returns the global services that keep their data in a node's copy of a volume or path."""
+    return [
+        service
+        for service in swarm.writers(name)
+        if service.spec.mode.is_global and node.meets(service.spec.user_constraints)
+    ]
 
 
 def missing_data(swarm: Swarm) -> Mapping[tuple[str, Copy], Sequence[Service]]:

@@ -15,7 +15,7 @@ from model.mounts import (
     is_disposable_mount,
     is_in_memory,
     marked_disposable,
-    may_have_data,
+    may_be_pinned,
     mounts_of,
     name_on_node,
     persistent_names_of,
@@ -28,12 +28,13 @@ from shared.service_labels import (
     IMAGE_CHECK_LABEL,
     JOB_LABEL,
     LISTENS_LABEL,
-    ROLE_LABEL,
     ROUTES_LABEL,
     RUN_LABEL,
     SCALE_LABEL,
     STACK_LABEL,
+    declared_role_of,
     is_off,
+    listed_in,
 )
 
 NANOSECONDS = 10**9
@@ -238,16 +239,11 @@ class ServiceSpec:
         return self.labels.get(key, "")
 
     def listed(self, key: str) -> list[str]:
-        """Returns the comma-separated names or paths in the label `key`, from both the service's and the
-        container's labels. Paths are normalized."""
-        values = (self.label(key), (self.template.container.get("Labels") or {}).get(key, ""))
-        entries = (entry.strip() for value in values for entry in value.split(","))
-        return [posixpath.normpath(entry) for entry in entries if entry]
+        return listed_in(self.body, key)
 
     @property
     def declared_role(self) -> str:
-        """`application`, `database`, or empty."""
-        return next(iter(self.listed(ROLE_LABEL)), "").lower()
+        return declared_role_of(self.body)
 
     @property
     def ignored_paths(self) -> list[str]:
@@ -367,17 +363,20 @@ class ServiceSpec:
         return float(self.update_config.get("Monitor") or 0) / NANOSECONDS
 
     @property
+    def needs_several_nodes(self) -> bool:
+        return 0 < self.max_per_node < self.replicas
+
+    @property
     def should_be_spread(self) -> bool:
         """Whether the placement settings ask for replicas on more than one node."""
-        placement = self.template.placement
-        is_limited = 0 < self.max_per_node < self.replicas
-        return is_limited or (self.replicas > 1 and bool(placement.get("Preferences")))
+        has_preferences = bool(self.template.placement.get("Preferences"))
+        return self.needs_several_nodes or (self.replicas > 1 and has_preferences)
 
     @cached_property
-    def may_have_data(self) -> bool:
-        """Whether the service's mounts can count as data. False for a global service, and for a service that
-        is labelled as disposable."""
-        return may_have_data(self.body)
+    def may_be_pinned(self) -> bool:
+        """Whether the service's mounts can tie it to a node. False for a global service, whose tasks never
+        move, and for a service that is labelled as disposable."""
+        return may_be_pinned(self.body)
 
     @cached_property
     def data(self) -> frozenset[str]:
@@ -387,7 +386,7 @@ class ServiceSpec:
     @cached_property
     def persistent(self) -> frozenset[str]:
         """The places whose files a new image may upgrade: `data`, and also network volumes, the volumes of
-        other drivers, and the mounts of a global service."""
+        other drivers, and the mounts of an agent."""
         return frozenset(persistent_of(self.body))
 
     @cached_property

@@ -12,7 +12,7 @@ from model.constraints import matches
 from model.copy import Copy, CopyState, parse_copies
 from model.labels import ALL_VOLUMES, PERSISTENT_LABEL, RETIRING_LABEL
 from model.mounts import is_path
-from model.service import Service, Task
+from model.service import Lifecycle, Service, Task
 from shared.service_labels import INGRESS_LABEL
 
 ContentKind = Literal["configs", "secrets"]
@@ -212,7 +212,29 @@ class Swarm:
         return self._users.get(name, [])
 
     def writers(self, name: str) -> Sequence[Service]:
-        return [service for service in self.users(name) if name in service.spec.data]
+        """Returns the services that keep their data in a volume or path."""
+        return [
+            service
+            for service in self.users(name)
+            if name in service.spec.data and not self.is_guest(service, name)
+        ]
+
+    def is_guest(self, service: Service, name: str) -> bool:
+        """Returns whether a global service only mounts the volume or path of a replicated server, as a log
+        collector may. The global service's copies on the other nodes are then not data."""
+        if not service.spec.mode.is_global:
+            return False
+
+        allowed = set(self.fitting(service.spec.user_constraints))
+        servers = (
+            user
+            for user in self.users(name)
+            if not user.spec.mode.is_global and user.lifecycle is not Lifecycle.ONE_OFF
+            if name in user.spec.data | user.spec.disposable
+        )
+        # A server has no node while it waits for lost data.
+        nodes_of_servers = (self.nodes_used(server, name) for server in servers)
+        return any(not nodes or allowed.intersection(nodes) for nodes in nodes_of_servers)
 
     def nodes_used(self, service: Service, name: str) -> Sequence[Node]:
         """Returns the nodes on which `service` uses the volume or path `name`.

@@ -1,7 +1,7 @@
 """Runs the preflight checks of `volumes export` and `volumes import`, and updates the nodes' data labels."""
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Optional
 
 from backups.space import shortage_message
@@ -12,7 +12,7 @@ from data.pins import pin_services
 from model.copy import Copy, CopyState
 from model.labels import IMPORTED_LABEL
 from model.mounts import ANONYMOUS, is_path
-from model.records import missing_data, node_for_lost_volumes
+from model.records import global_writers_on, missing_data, node_for_lost_volumes
 from model.swarm import Node, Swarm
 from model.volume import Volume
 from model.volume_templates import is_template, template_of
@@ -22,7 +22,7 @@ from volumes import preflight
 from volumes.disks import Content, OnDisk, inspect_disk
 from volumes.find_nodes import LIST_ADVICE, find_node, find_origin, refuse_tmpfs
 from volumes.group import Group, group_to_export, pinned_group
-from volumes.lock import prepare_to_stop, restart, services_stopped
+from volumes.lock import prepare_to_stop, restart, services_stopped, stop_announcement, tied_services_stopped
 
 
 def export(name: str, source: str, stop: bool) -> None:
@@ -43,18 +43,21 @@ def export(name: str, source: str, stop: bool) -> None:
         node, on_disk = find_copy_to_export(swarm, name, source)
         labelled_name = name if name in node.copies else template_of(swarm, node, name) or name
         group = group_to_export(swarm, node, labelled_name)
+        tied = global_writers_on(swarm, node, labelled_name)
+        with_tied = replace(group, services=[*group.services, *tied])
         preflight.refuse_if_any(stop_flag_errors(node, name, on_disk))
         preflight.refuse_if_any(
-            preflight.reasons_not_to_stop(swarm, group), preflight.stopped_copy_errors(group, {name: on_disk})
+            preflight.reasons_not_to_stop(swarm, group),
+            preflight.stopped_copy_errors(with_tied, {name: on_disk}),
         )
 
-        if group.running_servers:
+        if with_tied.running_servers:
             reply({"from": node.hostname, "writers": [], "stopsServices": True})
             expect("go")
 
             begin_changes()
-            with services_stopped(inventory, group) as volume_lock:
-                reply(volume_lock.announcement)
+            with services_stopped(inventory, group) as volume_lock, tied_services_stopped(group, tied):
+                reply({**volume_lock.announcement, **stop_announcement(with_tied)})
                 expect("done")
             return
     reply({"from": node.hostname, "writers": []})

@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from model.copy import Copy, CopyState
-from model.records import is_disposable
+from model.records import global_writers_on, is_disposable
 from model.service import Lifecycle, Service, State
 from model.swarm import Node, Swarm
 
@@ -51,7 +51,7 @@ def group_to_export(swarm: Swarm, node: Node, name: str) -> Group:
 
     users = users_of(swarm, node, name)
     writers = [service for service in users if name in service.spec.data and service.live_tasks]
-    if not writers:
+    if not writers and not global_writers_on(swarm, node, name):
         return Group(node, {}, [])
     return Group(node, {name: copy_id}, [user for user in users if name in user.spec.pins or user in writers])
 
@@ -99,7 +99,7 @@ def users_of(swarm: Swarm, node: Node, name: str) -> list[Service]:
         spec = service.spec
         if name in spec.pins:
             return spec.pins[name] == node.copy_id(name)
-        if name not in spec.mounted or not spec.may_have_data:
+        if name not in spec.mounted or not spec.may_be_pinned:
             return False
         is_assigned = any(task.node_id == node.id for task in service.live_tasks)
         return is_assigned or node in swarm.nodes_used(service, next(iter(spec.pins), name))

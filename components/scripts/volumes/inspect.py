@@ -67,6 +67,7 @@ def describe_data(swarm: Swarm, backups: Sequence[BackupState]) -> Json:
 def describe_copy(swarm: Swarm, node: Node, name: str) -> Json:
     """Returns the report's entry for one node's copy of a volume or path."""
     writers = records.writers_on(swarm, node, name)
+    specs = [swarm.services[writer].spec for writer in writers]
     state = node.copies[name].state
     return {
         "name": name,
@@ -75,7 +76,7 @@ def describe_copy(swarm: Swarm, node: Node, name: str) -> Json:
         "services": writers,
         "state": REPORTED_STATES[state],
         **({"isAbandoned": True} if state is CopyState.ABANDONED else {}),
-        "isPinned": all(swarm.services[user].spec.is_pinned for user in writers),
+        "isPinned": all(spec.is_pinned or spec.mode.is_global for spec in specs),
         "outlivesNode": node.is_persistent(name),
         "holdsNode": name in records.protected_data(swarm, node),
         "mayBeDeleted": name in swarm.may_be_deleted,

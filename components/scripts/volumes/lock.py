@@ -13,7 +13,7 @@ from client.inspect import inspect_swarm
 from client.update import update_service
 from data.inventory import Inventory
 from data.pins import spec_pinned_to_data
-from model.copy import CopyState
+from model.copy import CopyState, constraint_against
 from model.service import Lifecycle, Service
 from model.spec import Mode, Scale, ServiceSpec
 from shared.engine import Json
@@ -39,11 +39,7 @@ def services_stopped(inventory: Inventory, group: Group) -> Iterator[VolumeLock]
     constraints. When the `with` block exits, even with an error, restores the labels and restarts the
     services, unless the data has moved to another node."""
     completed = prepare_to_stop(inventory, group)
-    grace = max((service.spec.template.stop_seconds for service in group.running_servers), default=0)
-    stopped = [service.name for service in group.running_servers]
-    volume_lock = VolumeLock(
-        {"stopped": stopped, "seconds": int(grace) + STOP_SECONDS, "completed": completed}
-    )
+    volume_lock = VolumeLock({**stop_announcement(group), "completed": completed})
 
     try:
         inventory.set_copies(group.node, group.copies(CopyState.LOCKED)).save()
@@ -52,6 +48,43 @@ def services_stopped(inventory: Inventory, group: Group) -> Iterator[VolumeLock]
         if volume_lock.data_stays_on_node:
             inventory.set_copies(group.node, group.copies()).save()
             restart(group.running_servers)
+
+
+def stop_announcement(group: Group) -> Json:
+    """Returns the services that stop, and how many seconds they may take."""
+    grace = max((service.spec.template.stop_seconds for service in group.running_servers), default=0)
+    return {
+        "stopped": [service.name for service in group.running_servers],
+        "seconds": int(grace) + STOP_SECONDS,
+    }
+
+
+@contextmanager
+def tied_services_stopped(group: Group, services: Sequence[Service]) -> Iterator[None]:
+    """During the `with` block, stops the services that are tied to the data's node, such as global services.
+    Adds constraints that exclude the node while its labels mark the data as locked. Afterwards, removes the
+    constraints and restarts the services."""
+    lock_constraints = [
+        constraint_against(name, copy) for name, copy in group.copies(CopyState.LOCKED).items()
+    ]
+
+    def set_lock_constraints(more: Sequence[str]) -> None:
+        """Removes the lock's constraints from each service, and adds the constraints in `more`."""
+        for service in services:
+            update_service(
+                COMMAND,
+                service.id,
+                lambda spec: spec.with_constraints(
+                    [*(text for text in spec.template.constraints if text not in lock_constraints), *more]
+                ),
+            )
+
+    try:
+        set_lock_constraints(lock_constraints)
+        yield
+    finally:
+        set_lock_constraints([])
+        restart(services)
 
 
 def prepare_to_stop(inventory: Inventory, group: Group) -> list[str]:

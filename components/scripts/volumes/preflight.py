@@ -5,9 +5,11 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 
 from cli.dialog import Refusal
+from data.leaving import how_to_save
 from model.capacity import Capacity
 from model.mounts import is_path
 from model.one_offs import unfinished_tasks
+from model.records import global_writers_on
 from model.service import Lifecycle, Service, State
 from model.swarm import Availability, Node, Swarm, titles
 from model.volume_templates import is_template
@@ -109,7 +111,7 @@ def stopped_copy_errors(group: Group, disk: Mapping[str, OnDisk]) -> Iterator[st
                 )
 
 
-def reasons_not_to_move(group: Group) -> Iterator[str]:
+def reasons_not_to_move(swarm: Swarm, group: Group) -> Iterator[str]:
     """Yields the reasons why a group's data cannot leave its node."""
     # The user asked for the first volume or path. The others would have to move with it.
     requested = next(iter(group.copy_ids))
@@ -117,6 +119,11 @@ def reasons_not_to_move(group: Group) -> Iterator[str]:
         subject = name if name == requested else f"{requested} is used with {name}, which"
         if is_template(name):
             yield template_refusal(subject)
+        elif services := global_writers_on(swarm, group.node, name):
+            yield (
+                f"{subject} belongs to the global service {services[0].name}, which has a separate copy on"
+                f" each node. {how_to_save(group.node, name)}"
+            )
         elif is_path(name) and group.node.is_persistent(name):
             yield (
                 f"{subject} is on a block volume and stays with its node. Copy the files with"

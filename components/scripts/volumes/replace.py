@@ -2,7 +2,7 @@
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack
 from dataclasses import dataclass, replace
 
 from backups.space import shortage_message
@@ -11,7 +11,6 @@ from client.update import update_service
 from data.abandoned import unmark_copies
 from data.inventory import Inventory, take_inventory
 from data.pins import pin_services
-from model.copy import CopyState, constraint_against
 from model.mounts import is_inside, is_path, overlaps
 from model.service import Lifecycle, Service
 from model.spec import ServiceSpec
@@ -28,7 +27,7 @@ from volumes.archive import plan_import
 from volumes.disks import Content, inspect_disk
 from volumes.find_nodes import find_node
 from volumes.group import Group, users_of
-from volumes.lock import restart, services_stopped
+from volumes.lock import services_stopped, tied_services_stopped
 
 # The names of the volumes and paths to replace, by hostname.
 Places = Mapping[str, Sequence[str]]
@@ -188,7 +187,7 @@ def stop_for_swap(places: Places) -> None:
         with ExitStack() as stack:
             for users in users_per_node:
                 announcement = stack.enter_context(services_stopped(inventory, users.group)).announcement
-                stack.enter_context(tied_services_stopped(users))
+                stack.enter_context(tied_services_stopped(users.group, users.tied))
                 stopped = sorted({*announcement["stopped"], *(service.name for service in users.tied)})
                 announcements[users.group.node.hostname] = {**announcement, "stopped": stopped}
 
@@ -205,34 +204,6 @@ def stop_for_swap(places: Places) -> None:
         for users, names in zip(users_per_node, places.values()):
             label_restored_copies(inventory, users.group.node, names)
             unmark_copies(COMMAND, users.group.node, names)
-
-
-@contextmanager
-def tied_services_stopped(users: Users) -> Iterator[None]:
-    """During the `with` block, stops the services that are tied to the data's node, such as global services.
-    Adds constraints that exclude the node while its labels mark the data as locked. Afterwards, removes the
-    constraints and restarts the services."""
-    lock_constraints = [
-        constraint_against(name, copy) for name, copy in users.group.copies(CopyState.LOCKED).items()
-    ]
-
-    def set_lock_constraints(more: Sequence[str]) -> None:
-        """Removes the lock's constraints from each service, and adds the constraints in `more`."""
-        for service in users.tied:
-            update_service(
-                COMMAND,
-                service.id,
-                lambda spec: spec.with_constraints(
-                    [*(text for text in spec.template.constraints if text not in lock_constraints), *more]
-                ),
-            )
-
-    try:
-        set_lock_constraints(lock_constraints)
-        yield
-    finally:
-        set_lock_constraints([])
-        restart(users.tied)
 
 
 def label_restored_copies(inventory: Inventory, node: Node, names: Sequence[str]) -> None:

@@ -132,7 +132,18 @@ type Case = readonly [name: string, act: (swarm: Simulation) => unknown];
 test.each<Case>([
   [
     "replicas share the node of their volume",
-    swarm => swarm.deploy("a.cron: replicas 3").deploy("a.db: replicas 2"),
+    swarm => swarm.deploy("a.cron: replicas 3").deploy("a.web: replicas 2", { steps: 0 }),
+  ],
+  [
+    "a database may not get a second server",
+    swarm => swarm.deploy("a.db: replicas 2", refused({ kind: "database", line: "", service: "db" })),
+  ],
+  [
+    "a reader may not be spread",
+    swarm =>
+      swarm
+        .deploy("a.cron: replicas 2")
+        .deploy("a.cron: spread by preferences", refused({ kind: "spread", line: "", service: "cron" })),
   ],
   [
     "a spread reader is named in a warning",
@@ -173,7 +184,13 @@ test.each<Case>([
     "reader misses data",
     swarm => swarm.deploy("a.cron: replicas 2").deploy("a.cron: spread by preferences", APART),
   ],
-  ["writer misses data", swarm => swarm.deploy("a.db: replicas 2", APART)],
+  ["writer misses data", swarm => swarm.deploy("a.web: replicas 2", { ...APART, steps: 0 })],
+  ["database gets a second server", swarm => swarm.deploy("a.db: replicas 2")],
+  [
+    "writer is spread",
+    swarm =>
+      swarm.deploy("a.web: spread by preferences", { steps: 0 }).deploy("a.web: replicas 2", { steps: 0 }),
+  ],
   [
     "writer misses data",
     swarm =>

@@ -36,6 +36,14 @@ const claims = ({ mounts }: Workload) => mounts.filter(({ readOnly, external }) 
 const absentVolumes = ({ mounts }: Workload, { placement }: Attempt) =>
   mounts.filter(({ name, external }) => external && !placement.exists(name));
 
+const written = ({ mounts }: Workload) => mounts.flatMap(({ name, readOnly }) => (readOnly ? [] : name));
+
+const isSpread = ({ spread, replicas }: Workload) => spread !== undefined && replicas > 1;
+
+/** Returns the volumes and paths to which several replicas write, although the service may be a database. */
+const sharedFiles = (workload: Workload) =>
+  workload.replicas > 1 && !workload.isApplication ? written(workload) : [];
+
 /** Returns the causes for which the rules allow a refusal. A conflict that the edit does not touch is no cause. */
 export function causesOf(attempt: Attempt): Set<Cause> {
   const { stack, before, placement } = attempt;
@@ -62,6 +70,8 @@ export function causesOf(attempt: Attempt): Set<Cause> {
     crowded: placedAnew
       .flatMap(workload => placement.groupOf(workload))
       .some(member => member.mounts.length > 0 && member.replicas > 1 && needsNodePerReplica(member)),
+    database: placedAnew.some(workload => sharedFiles(workload).length > 0),
+    spread: placedAnew.some(workload => isSpread(workload) && workload.mounts.length > 0),
     full: own.some(workload => !isUnchanged(workload, before) && lacksRoom(workload, placement)),
     drained: own.some(workload => !isUnchanged(workload, before) && placement.isStranded(workload)),
     renamed: removed.length > 0 && own.flatMap(claims).some(({ name }) => !placement.exists(name)),
@@ -109,6 +119,7 @@ export function checkAccepted(attempt: Attempt, after: Observation): void {
           `${id} no longer mounts ${name}, which it wrote to`,
           id,
         );
+    checkReplicas(workload, attempt);
     for (const { name } of absentVolumes(workload, attempt))
       if (after.volumes.some(volume => volume.name === name))
         throw new Violation("absent external volume is created", `${id} got an empty ${name}`, id);
@@ -122,6 +133,24 @@ export function checkAccepted(attempt: Attempt, after: Observation): void {
         );
     }
   }
+}
+
+/** Checks that the replicas of a running service have not begun to share a database's files, or to spread over empty volumes. */
+function checkReplicas(workload: Workload, { before, placement }: Attempt): void {
+  const { id } = workload;
+  const previous = before.find(old => old.id === id);
+  if (!previous) return;
+
+  // A service that shares its files with another service may count as an application.
+  const others = placement.workloads.filter(other => other !== workload).flatMap(({ mounts }) => mounts);
+  const ownFiles = sharedFiles(workload).filter(name => others.every(mount => mount.name !== name));
+  const isNew = (name: string) => previous.replicas < 2 || !written(previous).includes(name);
+  if (ownFiles.some(isNew))
+    throw new Violation("database gets a second server", `the replicas of ${id} write to the same files`, id);
+
+  const hasChoice = allowedNodes(workload, placement.observation.nodes).length > 1;
+  if (isSpread(workload) && !isSpread(previous) && hasChoice && written(workload).length > 0)
+    throw new Violation("writer is spread", `the replicas of ${id} get their own copies`, id);
 }
 
 /** Returns the new node labels, without true records: the deployment of any stack may record data that a node has. */

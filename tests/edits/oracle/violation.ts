@@ -4,6 +4,8 @@ export type ViolationKind =
   | "external volume is not found"
   | "absent external volume is created"
   | "mount is dropped without permission"
+  | "database gets a second server"
+  | "writer is spread"
   | "two stacks own a volume"
   | "record without a volume"
   | "server does not run"

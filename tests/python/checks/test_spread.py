@@ -3,7 +3,7 @@
 import base64
 
 import pytest
-from helpers.cluster import GIB, Cluster, request, said, service
+from helpers.cluster import APPLICATION, GIB, Cluster, request, said, service
 
 from checks.spread import allows_extra_replica, replicas_on_one_node
 from deploy.apply.extra_replica import with_extra_replica, without_extra_replica
@@ -69,7 +69,7 @@ def test_no_warning_if_nothing_can_be_gained():
     assert not warnings(running_on(["n0", "n1"], size=3))
     assert not warnings(running_on(["n0", "n0"], size=1))
     assert not warnings(running_on(["n0", "n0"], on="n0"))
-    assert not warnings(running_on(["n0", "n0"], "uploads"))
+    assert not warnings(running_on(["n0", "n0"], "uploads", labels=APPLICATION))
 
 
 @pytest.mark.parametrize(

@@ -5,6 +5,7 @@ from itertools import count
 
 from helpers.scheduler import has_room, is_allowed
 
+from data.inventory import Inventory
 from deploy.model.facts import Facts
 from deploy.model.request import Request
 from deploy.plan.operations import Action
@@ -16,6 +17,8 @@ from model.swarm import Node, Swarm
 from shared.service_labels import EXPLICIT_RESTART_LABEL, LIFECYCLE_LABEL
 
 GIB = 2**30
+# The label with which the replicas of a service may share its files.
+APPLICATION = {"digitalocean-swarm.role": "application"}
 
 
 def service(*mounts, replicas=1, on=None, deploy=None, **keys):
@@ -99,6 +102,12 @@ class Cluster:
         tasks = [
             task for task in old if task.template.changed(Placement=None) == same and task.node_id in fitting
         ]
+        if spec.mode.is_global:
+            kept = {task.node_id: task for task in tasks}
+            tasks = [kept.get(node) or self.start(spec, node, node, next(self.serial)) for node in fitting]
+            self.services[spec.name] = Service(spec.name, spec, tasks, ports=spec.ports)
+            return
+
         tasks = tasks[: spec.replicas]
         for slot in sorted({str(i) for i in range(spec.replicas)} - {task.replica for task in tasks}):
             serial = next(self.serial)
@@ -109,18 +118,18 @@ class Cluster:
             ]
             if (on or roomy) and len(tasks) < spec.replicas:
                 node = on[int(slot)] if on else roomy[serial % len(roomy)]
-                tasks.append(
-                    Task(
-                        f"t{serial}",
-                        node,
-                        slot,
-                        spec.template,
-                        State.RUNNING,
-                        State.RUNNING,
-                        container_id="container",
-                    )
-                )
+                tasks.append(self.start(spec, node, slot, serial))
         self.services[spec.name] = Service(spec.name, spec, tasks, ports=spec.ports)
+
+    def start(self, spec, node, slot, serial):
+        running = State.RUNNING
+        return Task(f"t{serial}", node, slot, spec.template, running, running, container_id="container")
+
+    def take_inventory(self):
+        """Gives the nodes the data labels that the services imply, as the scripts do before and after a
+        deployment."""
+        nodes = Inventory("test", self.swarm).label_service_data().swarm.nodes
+        self.nodes = {node.id: node for node in nodes}
 
     def bodies_on(self, node_id, spec, tasks):
         """Yields the service spec of each task on a node, if the service of `spec` has these tasks."""

@@ -162,7 +162,7 @@ def test_a_reader_of_an_abandoned_copy_does_not_begin_to_write_to_it():
 
 def test_spread_replicas_that_could_already_reach_an_abandoned_copy_get_their_hotfix():
     cluster = Cluster()
-    cluster.deploy(request({"web": service("rows", replicas=2, deploy=SPREAD)}))
+    cluster.deploy(request({"web": service("rows", replicas=2, deploy=SPREAD)}, was_deployed=True))
     [free] = cluster.nodes.keys() - cluster.nodes_of("shop_web")
     cluster.set_data_label(free, "shop_rows", "abandoned")
     plan = cluster.plan(request({"web": service("rows", replicas=2, deploy=SPREAD, image="app:2")}))
@@ -173,7 +173,11 @@ def test_spread_replicas_that_could_already_reach_an_abandoned_copy_get_their_ho
 @KINDS
 @pytest.mark.parametrize(
     ("mode", "keys"),
-    [("", {"deploy": {"mode": "global"}}), (":ro", {"replicas": 3, "deploy": SPREAD}), (":ro", {"on": "n0"})],
+    [
+        ("", {"deploy": {"mode": "global"}}),
+        (":ro", {"replicas": 3, "deploy": SPREAD, "labels": {"digitalocean-swarm.disposable": "true"}}),
+        (":ro", {"on": "n0"}),
+    ],
 )
 def test_a_service_that_is_not_pinned_gets_a_warning(source, name, mode, keys):
     plan = removed_stack(source, name).plan(request({"other": service(source + mode, **keys)}))

@@ -77,9 +77,17 @@ test.each<[string, ServiceState]>([
   expect(records(host)).toEqual([]);
 });
 
-test("a volume of a global service goes with its node, and is named", async () => {
+test("a global database keeps its node in the swarm", async () => {
   const host = swarmWith();
-  host.engine.specs.add("agent", { mounts: ["positions"], mode: { Global: {} } });
+  host.engine.specs.add("db", { mounts: ["rows"], mode: { Global: {} } });
+  const { code, stderr } = await leave(host);
+  expect(code).toBe(1);
+  expect(stderr).toMatch(/rows, of the service db\n[^]*volumes export --stop rows --from /);
+});
+
+test("a volume of an agent goes with its node, and is named", async () => {
+  const host = swarmWith();
+  host.engine.specs.add("agent", { mounts: ["positions", "/var/log"], mode: { Global: {} } });
   expect((await leave(host)).stderr).toBe(
     "web-0: this data is deleted with the droplet: positions of agent\nweb-0: left the swarm\n",
   );

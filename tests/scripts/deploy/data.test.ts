@@ -150,8 +150,11 @@ test("a stack beside another one gets its own volume", async () => {
 
 test.each<[object, RegExp]>([
   [
-    file({ db: service(["rows:/data"], { replicas: 2, placement: { max_replicas_per_node: 1 } }) }),
-    /warning: services.db is not pinned to shop_rows, because the service's placement settings spread it/,
+    file(
+      { db: service(["rows:/data"], { replicas: 2, placement: { max_replicas_per_node: 1 } }) },
+      { rows: { name: "rows-{{.Task.Slot}}" } },
+    ),
+    /warning: services.db is not pinned to rows-\S+, because the service's placement settings spread it/,
   ],
   [file({ db: service(["/data"]) }), /warning: services.db has a volume without a name at \/data/],
   [file({ db: service(["rows:/data", "/cache"], { labels: DISPOSABLE }) }), /^(?![^]*warning)/],

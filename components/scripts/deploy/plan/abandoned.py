@@ -78,8 +78,10 @@ class StaleCopies:
                         )
 
     def is_bound(self, draft: Draft, name: str) -> bool:
-        """Returns whether a service stores data in the volume or path `name`, or is pinned to it."""
-        return name in draft.spec.data or name in self.placement.specs[draft.key].pins
+        """Returns whether a replicated service stores data in the volume or path `name`, or is pinned to
+        it."""
+        is_written = name in draft.spec.data and draft.spec.may_be_pinned
+        return is_written or name in self.placement.specs[draft.key].pins
 
     def volumes_with_stale_copies(self) -> Iterator[tuple[Draft, Volume]]:
         """Yields each service with each volume or path that it mounts, if a copy is stale."""

@@ -11,7 +11,6 @@ from typing import Optional
 
 from deploy.model.request import Request
 from deploy.plan.drafts import Draft
-from deploy.plan.operations import PlanWarning
 from model.mounts import is_path
 from model.service import Service
 from model.spec import Mount, ServiceSpec
@@ -163,21 +162,4 @@ def renamed_stack_errors(
             yield (
                 f"{name} has {', '.join(shared)} until this stack is deployed, so this stack cannot use the"
                 f" same data or ports. {advice}"
-            )
-
-
-def continuity_warnings(draft: Draft) -> Iterator[PlanWarning]:
-    """Warns about data that is now mounted at another path in the container."""
-    spec = draft.spec
-    at = f"services.{draft.key}"
-    places = {(mount.name, mount.target, mount.subpath) for mount in spec.template.mounts}
-    before = draft.running.spec if draft.running else spec
-    for mount in before.template.mounts:
-        if (
-            mount.name in before.data & spec.mounted
-            and (mount.name, mount.target, mount.subpath) not in places
-        ):
-            yield PlanWarning(
-                f"{at} no longer finds its files from {mount.name} at {mount.target}, because the mount has"
-                " changed. If the service still needs the files at that path, restore the earlier mount"
             )

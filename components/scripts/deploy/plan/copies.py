@@ -2,10 +2,10 @@
 path of the same name; each of these is called a copy. This module chooses the copy that a service uses.
 
 Some mounts never pin a service to a node: those of global and disposable services, volumes with network
-drivers, and volumes that no service writes to and no node has. A service is also left unpinned, with a
-warning, if its placement settings spread it over several nodes, or if its replicas already have data on
-several nodes. A problem that already exists in the swarm causes only a warning, so that it never blocks a
-hotfix.
+drivers, and volumes that no service writes to and no node has. A service is also left unpinned if its
+placement settings spread it over several nodes, which replicas.py judges, or if its replicas already have
+data on several nodes. A problem that already exists in the swarm causes only a warning, so that it never
+blocks a hotfix.
 
 Services that share a host path run on one node, unless their constraints keep them apart. Each service then
 uses its own node's folder. A service that only reads a path moves to the writer's node when it next changes.
@@ -65,6 +65,8 @@ class Requirement:
     draft: Draft
     locations: Sequence[Location]
     warnings: Sequence[PlanWarning] = ()
+    # The volumes and paths that some replicas lack, because the placement settings spread the service.
+    spread: Sequence[str] = ()
 
 
 def is_per_node(name: str) -> bool:
@@ -90,7 +92,7 @@ def selects_stale_copy(swarm: Swarm, draft: Draft, name: str, node: Node) -> boo
     Constraints cannot select an incomplete copy, or a copy that was abandoned in an earlier swarm."""
     constraints = draft.spec.user_constraints
     is_selectable = bool(node.copy_id(name)) or node.has(name, CopyState.MOVED)
-    is_user = name in draft.spec.mounted and draft.spec.may_have_data
+    is_user = name in draft.spec.mounted and draft.spec.may_be_pinned
     return is_selectable and is_user and bool(constraints) and list(swarm.fitting(constraints)) == [node]
 
 
@@ -100,7 +102,7 @@ class CopyFinder:
     swarm: Swarm
     drafts: Sequence[Draft]
     searches: Mapping[str, VolumeSearch]
-    # The volumes and paths in which some service stores data.
+    # The volumes and paths in which some replicated service stores data.
     names_with_data: set[str] = field(init=False)
     # The volumes and paths that are labelled as disposable (safe to lose), and contain no service's data.
     disposable: set[str] = field(init=False)
@@ -112,13 +114,13 @@ class CopyFinder:
     def __post_init__(self) -> None:
         """Classifies the volumes and host paths: those with data, those that are safe to lose, shared tmpfs
         volumes, and those written only by services that may run on several nodes."""
-        specs = [draft.spec for draft in self.drafts]
+        specs = [draft.spec for draft in self.drafts if not draft.spec.mode.is_global]
         others = [service.spec for service in self.swarm.services.values() if self.is_in_other_stack(service)]
-        self.names_with_data = {name for spec in specs + others for name in spec.data}
-        labelled_disposable = {name for spec in specs if not spec.mode.is_global for name in spec.disposable}
+        self.names_with_data = {name for spec in specs + others if spec.may_be_pinned for name in spec.data}
+        labelled_disposable = {name for spec in specs for name in spec.disposable}
         self.disposable = labelled_disposable - self.names_with_data
 
-        mounts = Counter(name for spec in specs if not spec.mode.is_global for name in spec.in_memory)
+        mounts = Counter(name for spec in specs for name in spec.in_memory)
         self.shared_tmpfs = {name for name, count in mounts.items() if count > 1}
 
         unpinned = {draft.name for draft in self.drafts if self.reason_to_spread(draft)}
@@ -140,7 +142,11 @@ class CopyFinder:
         names = self.node_bound_mounts(draft)
         reason = self.reason_to_spread(draft) if names else ""
         if reason:
-            return Requirement(draft, (), [self.unpinned_warning(draft, names, reason)])
+            spread = [name for name in names if self.is_spread(draft) and self.is_single_copy(draft, name)]
+            others = [name for name in names if name not in spread]
+            return Requirement(
+                draft, (), [self.unpinned_warning(draft, others, reason)] if others else [], spread
+            )
 
         locations = []
         warnings = []
@@ -161,7 +167,7 @@ class CopyFinder:
         spec = draft.spec
         if spec.mode.is_global or draft.needs_no_rerun:
             return []
-        mounted = spec.mounted if spec.may_have_data else frozenset()
+        mounted = spec.mounted if spec.may_be_pinned else frozenset()
         names = {name for name in mounted if self.is_local_data(draft, name)}
         return sorted(names | (spec.in_memory & self.shared_tmpfs))
 
@@ -188,11 +194,26 @@ class CopyFinder:
     def reason_to_spread(self, draft: Draft) -> str:
         """Returns why a service with local volumes is not constrained to a single node, or an empty string if
         it should be constrained."""
-        if draft.spec.should_be_spread:
+        if self.is_spread(draft):
             return "the service's placement settings spread it over the nodes"
         if draft.spec.replicas > 1 and any(self.is_scattered(draft, name) for name in draft.spec.data):
             return "the service has several replicas, and there are copies on several nodes"
         return ""
+
+    def is_spread(self, draft: Draft) -> bool:
+        """Returns whether a service's placement settings keep it from being pinned. A preference has no
+        effect while only one node suits the service. The service is pinned then, and stays pinned."""
+        spec = draft.spec
+        before = draft.running.spec if draft.running else None
+        stays_pinned = before is not None and before.is_pinned and before.should_be_spread
+        has_choice = len(self.allowed_nodes(draft)) > 1 and not stays_pinned
+        return spec.needs_several_nodes or (spec.should_be_spread and has_choice)
+
+    def is_single_copy(self, draft: Draft, name: str) -> bool:
+        """Returns whether all replicas of a service are meant to find the same files on a disk under `name`.
+        A reader cannot expect that if the writers are spread."""
+        is_split = name in self.written_by_unpinned and name not in draft.spec.data
+        return not ("{{" in name or name in self.shared_tmpfs or is_split)
 
     def is_scattered(self, draft: Draft, name: str) -> bool:
         """Returns whether several nodes have the volume or path `name`, and the service cannot be assigned to
@@ -210,7 +231,9 @@ class CopyFinder:
         if name in draft.spec.data:
             # The service writes to it. A name with `{{` is a template, which can differ for each task.
             is_location_unknown = "{{" in name or (
-                is_path(name) and self.locate_copy(draft, name).node is None
+                is_path(name)
+                and self.locate_copy(draft, name).node is None
+                and (keeps_access(draft, name) or self.is_persistent_on_several_nodes(draft, name))
             )
             may_have_several_copies = (
                 is_location_unknown
@@ -231,6 +254,9 @@ class CopyFinder:
 
     def is_persistent_on_one_node(self, draft: Draft, name: str) -> bool:
         return is_path(name) and sum(node.is_persistent(name) for node in self.allowed_nodes(draft)) == 1
+
+    def is_persistent_on_several_nodes(self, draft: Draft, name: str) -> bool:
+        return sum(node.is_persistent(name) for node in self.allowed_nodes(draft)) > 1
 
     def unpinned_warning(self, draft: Draft, names: Sequence[str], reason: str) -> PlanWarning:
         """Returns the warning that a service may run on nodes that lack its volumes or paths `names`."""

@@ -19,6 +19,6 @@ def volumes_to_search(request: Request, swarm: Swarm) -> frozenset[str]:
     for key, service in file["services"].items() if unknown else []:
         spec = translate(request, file, key, service)
         running = swarm.services.get(request.scoped(key))
-        if spec.may_have_data:
+        if spec.may_be_pinned:
             names |= (spec.mounted & unknown) - (running.spec.mounted if running else frozenset())
     return frozenset(names)

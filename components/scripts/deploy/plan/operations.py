@@ -204,6 +204,9 @@ class Plan:
     applied."""
 
     refusals: Sequence[str] = ()
+    # The refusals that a preview shows too. The others may depend on facts that only a deployment reads, or
+    # on nodes that the same `pulumi up` adds.
+    refusals_in_preview: Sequence[str] = ()
     warnings: Sequence[PlanWarning] = ()
     kind: Kind = Kind.UP
     # For a rollback: the record to write once it is live.

@@ -7,11 +7,12 @@ from deploy.model.facts import Facts
 from deploy.model.request import Request
 from deploy.plan.abandoned import StaleCopies
 from deploy.plan.conflicts import conflicts, other_owner_errors, volume_label_warnings
-from deploy.plan.continuity import continuity_refusals, continuity_warnings
+from deploy.plan.continuity import continuity_refusals
 from deploy.plan.decisions import Decisions, decide
 from deploy.plan.drafts import settings_warnings
 from deploy.plan.folders import folder_refusals
 from deploy.plan.hold import hold_warnings
+from deploy.plan.moved_mounts import moved_mount_refusals, moved_mount_warnings
 from deploy.plan.operations import (
     Condition,
     Plan,
@@ -27,6 +28,7 @@ from deploy.plan.recovery import (
     recovery_warnings,
     unreadable_bucket_errors,
 )
+from deploy.plan.replicas import ReplicaRules
 from deploy.plan.routes import label_warnings, removed_definition_errors, route_refusals
 from deploy.plan.shadowed import label_refusals, sources_to_read
 from deploy.plan.traefik_labels import token_of
@@ -58,6 +60,7 @@ def plan_deployment(
     shared_data = check_shared_data(decided)
     return Plan(
         refusals=list(dict.fromkeys(refusals_of(decided, shared_data))),
+        refusals_in_preview=list(volume_refusals(decided)),
         warnings=list(warnings_of(decided, shared_data)),
         hold=decided.hold,
         services=services,
@@ -102,7 +105,7 @@ def refusals_of(decided: Decisions, shared_data: SharedDataChecks) -> Iterator[s
     yield from conflicts(request, swarm, drafts, placement.blocked)
     yield from decided.networks.refusals
     yield from decided.encryption.refusals
-    yield from continuity_refusals(request, swarm, drafts)
+    yield from volume_refusals(decided)
     yield from folder_refusals(request, swarm, decided.data_to_restore)
     yield from ownership_refusals(request, swarm, drafts, facts.claims)
     for refusals, _ in shared_data:
@@ -111,6 +114,13 @@ def refusals_of(decided: Decisions, shared_data: SharedDataChecks) -> Iterator[s
     yield from label_refusals(drafts)
     yield from decided.copy_refusals
     yield from blocked_one_offs(request, swarm, decided.services, placement)
+
+
+def volume_refusals(decided: Decisions) -> Iterator[str]:
+    """Yields the errors for the edits that would separate a service from its data, or damage that data."""
+    yield from continuity_refusals(decided.request, decided.swarm, decided.drafts)
+    yield from moved_mount_refusals(decided)
+    yield from ReplicaRules(decided).refusals()
 
 
 def warnings_of(decided: Decisions, shared_data: SharedDataChecks) -> Iterator[PlanWarning]:
@@ -131,7 +141,8 @@ def warnings_of(decided: Decisions, shared_data: SharedDataChecks) -> Iterator[P
     yield from volume_label_warnings(request, swarm, decided.drafts)
     for draft in decided.planned_drafts:
         yield from settings_warnings(draft, decided.services[draft.name].role)
-        yield from continuity_warnings(draft)
+    yield from moved_mount_warnings(decided)
+    yield from ReplicaRules(decided).warnings()
     for _, warnings in shared_data:
         yield from warnings
     yield from decided.placement.warnings

@@ -5,6 +5,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from deploy.model.facts import Facts
+from deploy.model.request import Request
 from deploy.plan.drafts import Draft
 from deploy.plan.operations import PlanWarning
 from deploy.plan.placement import Placement
@@ -16,6 +17,22 @@ from model.swarm import Swarm
 from model.volume import Volume
 from model.volume_templates import is_template
 from shared.words import to_file
+
+
+def is_recovery(request: Request, swarm: Swarm, drafts: Sequence[Draft], facts: Facts) -> bool:
+    """Returns whether a deployment brings back a stack that has run before, in another swarm or in another
+    Pulumi stack. The swarm then has none of the stack's services, except what a failed attempt has left. But
+    Pulumi's state remembers the stack, or the stack's data exists."""
+    running = swarm.services_of(request.name)
+    if running and (facts.live or not running.keys() <= facts.unproven):
+        return False
+
+    def is_left_from_earlier(name: str) -> bool:
+        is_unused = all(user.name in running for user in swarm.users(name))
+        return name in facts.before_recovery | facts.in_bucket or (swarm.has_data(name) and is_unused)
+
+    names = (name for draft in drafts for name in draft.spec.data)
+    return request.was_deployed or any(map(is_left_from_earlier, names))
 
 
 def new_data(swarm: Swarm, drafts: Sequence[Draft], facts: Facts) -> frozenset[str]:

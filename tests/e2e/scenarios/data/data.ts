@@ -129,15 +129,12 @@ export const DATA: readonly Scenario[] = [
         path: keeper("/srv"),
       };
       const app = stacks({ shop: { compose: { services, volumes: { rows: null, uploads: null } } } });
-      const { log } = await world.up({ ...cluster(), ...app });
+      const { log } = await world.up({ ...cluster(), ...app, deleteData: ["shop_uploads"] });
       assert.match(
         log,
         /warning: services.nameless has a volume without a name at \/data\. Each update empties/,
       );
-      assert.match(
-        log,
-        /warning: services.many is not pinned to shop_uploads, because the service's placement settings spread it/,
-      );
+      assert.match(log, /warning: services.many: .* spreads its replicas/);
       for (const service of ["shop_db", "shop_path"]) await write(world, service);
       await hasFile(world, "shop_reader");
       const rolled = { ...cluster(), ...app, daemon: { labels: { rack: "a" } } };

@@ -17,7 +17,7 @@ import {
 } from "../../fixtures/data";
 import { deployAsReleased, LAST_RELEASE } from "../../fixtures/released-scripts";
 import { stacks, withStacks } from "../../fixtures/with-stacks";
-import { keeper } from "../../fixtures/workloads";
+import { APPLICATION, keeper } from "../../fixtures/workloads";
 import { needsRelease, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
@@ -55,7 +55,7 @@ async function copiesWithReaders(world: World): Promise<void> {
   const services = {
     app: keeper("files", {
       volumes: ["files:/data", "sockets:/sockets"],
-      deploy: { replicas: 2, restart_policy: { condition: "none" } },
+      deploy: { replicas: 2, labels: APPLICATION, restart_policy: { condition: "none" } },
     }),
     web: keeper("", { volumes: ["files:/data:ro"], deploy: { replicas: 2 } }),
     proxy: keeper("sockets"),

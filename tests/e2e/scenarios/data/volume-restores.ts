@@ -85,7 +85,7 @@ async function paths(stack: DirectStack): Promise<void> {
   const services = {
     files: mounting("/srv/files:/data", onNode("manager-0")),
     reader: mounting("/srv/files:/data:ro", global),
-    agent: mounting("agent:/data", global),
+    agent: mounting(["agent:/data", "/var/log:/logs:ro"], global),
     block: mounting("/mnt/data/files:/data"),
   };
   const file = { services, volumes: { agent: null } };

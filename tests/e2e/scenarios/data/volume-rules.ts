@@ -1,12 +1,21 @@
 import * as assert from "node:assert/strict";
 
 import { command } from "../../clients/commands";
-import { advised, deployDirectly, DirectStack, onThreeNodes, sideBySide } from "../../clients/direct-stack";
+import {
+  advised,
+  deployDirectly,
+  DirectStack,
+  onManager,
+  onThreeNodes,
+  onWorker,
+  sideBySide,
+} from "../../clients/direct-stack";
 import { must, seenDown } from "../../faults/fault";
 import { exported } from "../../fixtures/data";
 import { loadImage, provideBusybox } from "../../fixtures/public-images/images";
 import {
   addOrder,
+  APPLICATION,
   deriveImage,
   healthcheck,
   mounting,
@@ -18,6 +27,14 @@ import {
 } from "../../fixtures/workloads";
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
+import {
+  advisedLabel,
+  GLOBAL_SERVICES,
+  globalOnAnotherNode,
+  movedMount,
+  secondServer,
+  spreadReplicas,
+} from "./replica-rules";
 
 const WRITE = "echo orders >/data/file";
 const READ = "cat /data/file";
@@ -53,7 +70,7 @@ export const VOLUME_RULES: readonly Scenario[] = [
   onThreeNodes("volume rules: every task that mounts a volume sees its files", async world => {
     provideBusybox(world);
     await loadImage(world, "nginx", "1");
-    await onAllNodes(world, "mkdir -p /srv/uploads /srv/media");
+    await onAllNodes(world, "mkdir -p /srv/uploads /srv/media /srv/pages");
     await sideBySide(world, {
       "nginx-replicas": servesUploadsFromAllReplicas,
       "backup-of-two": backsUpVolumesOfTwoNodes,
@@ -61,6 +78,7 @@ export const VOLUME_RULES: readonly Scenario[] = [
       "shared-tmpfs": sharesTmpfs,
       "shared-path": sharesHostPath,
       "new-path": sharesNewHostPath,
+      "new-path-replicas": replicasShareNewHostPath,
       "path-on-all-nodes": stack => seesWhatRanBefore(stack, world.nodes),
       "path-on-one-node": stack => seesWhatRanBefore(stack, [world.node("manager-0")]),
     });
@@ -72,6 +90,10 @@ export const VOLUME_RULES: readonly Scenario[] = [
       "volume-to-path": copiesVolumeToPath,
       "renamed-volume": keepsRenamedVolume,
       production: refusesSecondOwner,
+      ...onManager({ "moved-mount": movedMount, "second-server": secondServer }),
+      ...onWorker({ "moved-mount": movedMount, "second-server": secondServer }),
+      "spread-replicas": spreadReplicas,
+      "global-elsewhere": globalOnAnotherNode,
       "changed-path": async stack => {
         const file = (path: string, deploy = {}) => ({
           services: { db: mounting(`${path}:/data`, { deploy }) },
@@ -188,6 +210,7 @@ export const VOLUME_RULES: readonly Scenario[] = [
     await stack.deploy(file(2, 2));
     assert.equal(await stack.exec("db", `echo $VERSION $(${READ})`), "2 orders");
   }),
+  GLOBAL_SERVICES,
 ];
 
 async function keepsRowsAsAdvised(stack: DirectStack, mounts: readonly string[]): Promise<void> {
@@ -265,7 +288,7 @@ async function backsUpVolumesOfTwoNodes(stack: DirectStack): Promise<void> {
 
 async function keepsFilesWhenScaled(stack: DirectStack): Promise<void> {
   const file = (replicas: number, more: object = {}) => ({
-    services: { app: mounting("files:/data", { deploy: { replicas }, ...more }) },
+    services: { app: mounting("files:/data", { deploy: { replicas, labels: APPLICATION }, ...more }) },
     volumes: { files: null },
   });
   await stack.deploy(file(1));
@@ -294,7 +317,8 @@ async function sharesTmpfs(stack: DirectStack): Promise<void> {
 }
 
 async function sharesHostPath(stack: DirectStack): Promise<void> {
-  const app = (replicas: number) => mounting("/srv/uploads:/data", { deploy: { replicas } });
+  const app = (replicas: number) =>
+    mounting("/srv/uploads:/data", { deploy: { replicas, labels: APPLICATION } });
   await stack.deploy({ services: { app: app(1) } });
   await stack.exec("app", WRITE);
   await stack.deploy({
@@ -313,6 +337,13 @@ async function sharesNewHostPath(stack: DirectStack): Promise<void> {
   });
   await stack.exec("app", WRITE);
   assert.deepEqual(await stack.execInAll("web", READ), ["orders", "orders", "orders"]);
+}
+
+async function replicasShareNewHostPath(stack: DirectStack): Promise<void> {
+  const deploy = { replicas: 3, labels: APPLICATION };
+  await stack.deploy({ services: { app: mounting("/srv/pages:/data", { deploy }) } });
+  await stack.execInAll("app", "echo >>/data/file");
+  assert.deepEqual(await stack.execInAll("app", "wc -l </data/file"), ["3", "3", "3"]);
 }
 
 /** @param nodes - The nodes that have the path. */
@@ -403,10 +434,6 @@ async function nameNode(world: World, log: string, node: string): Promise<void> 
   await world.onControl(
     advised(log, /'(docker node update .*?)'/).replace("HOSTNAME", world.node(node).hostname),
   );
-}
-
-function advisedLabel(log: string): object {
-  return { [advised(log, /add the label `(\S+): /)]: advised(log, /add the label `\S+: (\S+)`/) };
 }
 
 /** Returns the names of the nodes whose engines have a volume. */

@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 import pytest
-from helpers.cluster import Cluster, actions, request, service
+from helpers.cluster import APPLICATION, Cluster, actions, request, service
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -185,10 +185,12 @@ def test_cycles_are_found_and_follow_their_dependencies(graph):
 def test_no_update_leaves_a_task_that_waits_for_a_node_as_it_is(case):
     is_node_back, replicas = case
     cluster = Cluster()
-    spec = cluster.deploy(request({"db": service("rows", replicas=2)})).services["shop_db"].spec
+    first = request({"db": service("rows", replicas=2, labels=APPLICATION)})
+    spec = cluster.deploy(first).services["shop_db"].spec
     waiting = [Task(slot, "", slot, spec.template, State.PENDING, State.RUNNING) for slot in "01"]
     cluster.services["shop_db"] = Service("id", spec, waiting)
     cluster.change("n0", is_ready=is_node_back)
-    planned = cluster.plan(request({"db": service("rows", replicas=replicas)})).services["shop_db"]
+    asked = request({"db": service("rows", replicas=replicas, labels=APPLICATION)})
+    planned = cluster.plan(asked).services["shop_db"]
     assert planned.is_skipped != planned.is_forced
     assert planned.is_forced == is_node_back

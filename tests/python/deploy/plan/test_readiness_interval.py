@@ -70,9 +70,11 @@ def test_a_rollback_does_not_list_the_interval(upgraded):
     assert upgraded.roll_back().changes == ["shop_web: image"]
 
 
-def test_a_service_from_before_the_check_keeps_its_spec_until_its_next_version():
+def test_a_service_from_before_the_check_keeps_its_spec_until_its_next_version(monkeypatch):
     shop = CheckedShop()
-    shop.run(Shop.plan(shop, request(web(1, deploy=ROUTE))).services["shop_web"].spec)
+    with monkeypatch.context() as released:
+        released.setattr(readiness, "candidates", lambda _: [])
+        shop.release(web(1, deploy=ROUTE))
     before = shop.services["shop_web"]
 
     assert actions(shop.release(web(1, deploy=ROUTE))) == {"web": Action.KEEP}

@@ -44,7 +44,7 @@ def test_many_volumes_get_the_advice_once_with_the_restore_of_all():
     [
         service("new"),
         service("rows", replicas=0),
-        service("rows", deploy={"mode": "global"}),
+        service("rows", "/var/log:ro", deploy={"mode": "global"}),
         service("rows", deploy={"labels": {"digitalocean-swarm.disposable": "true"}}),
     ],
 )

@@ -1,7 +1,7 @@
 """The edges of the rules for volumes, as examples."""
 
 import pytest
-from helpers.cluster import Cluster, actions, request, said, service
+from helpers.cluster import APPLICATION, Cluster, actions, request, said, service
 
 from checks.services import Rule, violations
 from deploy.inspect.anonymous_volumes import new_volume_warnings, specs_to_check
@@ -27,7 +27,7 @@ NFS = {"driver_opts": {"type": "nfs", "o": "addr=10.0.0.9", "device": ":/files"}
         (service("files", replicas=3), {"name": "{{.Task.Slot}}"}, "each may have its own copy"),
         (
             service("files", replicas=3, deploy={"placement": {"max_replicas_per_node": 1}}),
-            {},
+            {"name": "{{.Task.Slot}}"},
             "settings spread",
         ),
     ],
@@ -39,7 +39,8 @@ def test_a_service_is_not_pinned(web, volume, warning):
 
 
 def test_replicas_with_copies_on_several_nodes_stay_where_they_are():
-    cluster, asked = Cluster(), request({"web": service("files", replicas=2), "backup": service("files:ro")})
+    cluster = Cluster()
+    asked = request({"web": service("files", replicas=2, labels=APPLICATION), "backup": service("files:ro")})
     cluster.deploy(asked)
     cluster.as_released("shop_web", ["n0", "n1"])
     cluster.as_released("shop_backup", ["n2"])

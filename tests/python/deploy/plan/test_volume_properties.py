@@ -2,7 +2,7 @@
 
 import copy
 
-from helpers.cluster import GIB, Cluster, request, said, service
+from helpers.cluster import APPLICATION, GIB, Cluster, request, said, service
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -16,13 +16,18 @@ NODES = ("n0", "n1", "n2")
 
 mounts = st.dictionaries(st.sampled_from(VOLUMES), st.sampled_from(["", ":ro"]), max_size=2)
 services = st.builds(
-    lambda mounted, replicas, on, version: service(
-        *(name + mode for name, mode in mounted.items()), replicas=replicas, on=on, environment={"V": version}
+    lambda mounted, replicas, on, version, labels: service(
+        *(name + mode for name, mode in mounted.items()),
+        replicas=replicas,
+        on=on,
+        environment={"V": version},
+        labels=labels,
     ),
     mounts,
     st.sampled_from([1, 1, 0, 2, 3]),
     st.sampled_from([None, None, None, *NODES]),
     st.sampled_from(["1", "2"]),
+    st.sampled_from([APPLICATION, APPLICATION, {}]),
 )
 files = st.dictionaries(st.sampled_from(["a", "b", "c", "d"]), services, min_size=1)
 histories = st.lists(files, min_size=1, max_size=4)
@@ -94,6 +99,28 @@ def test_a_service_keeps_mounting_what_it_wrote_to(history, file):
     assert "unmount" not in said(cluster.plan(request(file)))
 
 
+@given(histories, files)
+def test_no_edit_gives_a_database_a_second_writer(history, file):
+    cluster, last = after(history)
+    refusals = "\n".join(cluster.plan(request(file)).refusals)
+    for key, entry in file.items():
+        written = sources(entry, writable=True)
+        is_doubled = entry["deploy"]["replicas"] > 1 and written and not entry["labels"]
+        before = (last or {}).get(key)
+        ran_so = before and before["deploy"]["replicas"] > 1 and written <= sources(before, writable=True)
+        assert (f"services.{key}: may be a database" in refusals) == bool(is_doubled and not ran_so)
+
+
+@given(histories, st.sampled_from([{"max_replicas_per_node": 1}, {"preferences": [{"spread": "node.id"}]}]))
+def test_no_edit_spreads_a_writer_over_empty_volumes(history, placement):
+    cluster, last = after(history)
+    for key, entry in (last or {}).items():
+        spread = {**entry, "deploy": {"replicas": 2, "placement": placement}}
+        refusals = "\n".join(cluster.plan(request({**last, key: spread})).refusals)
+        if sources(entry, writable=True):
+            assert f"services.{key}: `deploy.placement." in refusals
+
+
 @given(histories)
 def test_the_same_file_again_changes_nothing(history):
     cluster, last = after(history)
@@ -127,7 +154,8 @@ def test_a_second_stack_writes_to_a_volume_only_if_it_is_external(file, is_exter
 @given(st.sets(st.sampled_from(NODES)), st.sampled_from(["rows", "rows:ro"]), st.integers(1, 3))
 def test_an_external_volume_is_found_or_refused(holders, mount, replicas):
     cluster = Cluster()
-    asked = request({"db": service(mount, replicas=replicas)}, volumes={"rows": {"external": True}})
+    db = service(mount, replicas=replicas, labels=APPLICATION)
+    asked = request({"db": db}, volumes={"rows": {"external": True}})
     searches = {name: VolumeSearch(frozenset(holders)) for name in volumes_to_search(asked, cluster.swarm)}
     plan = cluster.deploy(asked, searches=searches)
     if len(holders) == 1 or (mount == "rows:ro" and len(holders) == len(NODES)):
@@ -190,7 +218,7 @@ def test_replicas_that_do_not_fit_on_one_node_are_refused(replicas, gigabytes, h
 def test_a_refusal_for_room_starts_with_the_service_to_change():
     def refusal(replicas):
         deploy = {"resources": {"reservations": {"memory": str(3 * GIB)}}}
-        web = service("files", replicas=replicas, deploy=deploy)
+        web = service("files", replicas=replicas, deploy=deploy, labels=APPLICATION)
         return Cluster().plan(request({"cron": service("files", deploy=deploy), "web": web})).refusals[0]
 
     assert refusal(2).startswith("services.web: the tasks that share")

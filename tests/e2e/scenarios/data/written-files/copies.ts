@@ -6,7 +6,7 @@ import { command, run } from "../../../clients/commands";
 import { advised, DirectStack } from "../../../clients/direct-stack";
 import { AppStack } from "../../../fixtures/app-stack";
 import { on } from "../../../fixtures/data";
-import { shell, sleeper } from "../../../fixtures/workloads";
+import { APPLICATION, shell, sleeper } from "../../../fixtures/workloads";
 import { failing, type World } from "../../../runner/world";
 import { Notes, paste } from "./notes";
 
@@ -205,7 +205,7 @@ export async function stoppedService(stack: DirectStack): Promise<void> {
 }
 
 export async function twoReplicas(stack: DirectStack): Promise<void> {
-  const deploy = { replicas: 2 };
+  const deploy = { replicas: 2, labels: APPLICATION };
   await stack.deploy(server({ deploy }));
   await stack.execInAll("web", "mkdir /notes; echo mine >/notes/1");
   const log = await stack.refuses(server({ deploy, ...MOUNT }), /several containers have files/);
@@ -243,7 +243,11 @@ export async function unwrittenVolumes(stack: DirectStack): Promise<void> {
     services: {
       web: sleeper({ restart: "always", image: `${stack.name}:${version}`, volumes: [mount("notes")] }),
       user: sleeper({ restart: "always", user: "1234", volumes: [mount("state")] }),
-      two: sleeper({ restart: "always", deploy: { replicas: 2 }, volumes: [mount("shared")] }),
+      two: sleeper({
+        restart: "always",
+        deploy: { replicas: 2, labels: APPLICATION },
+        volumes: [mount("shared")],
+      }),
     },
     volumes: { notes: null, state: null, shared: null },
   });
@@ -315,7 +319,7 @@ export async function databasePutBack(stack: DirectStack): Promise<void> {
 }
 
 export async function replicasWithoutPause(stack: DirectStack): Promise<void> {
-  const two = { deploy: { replicas: 2 }, environment: { SLOT: "{{.Task.Slot}}" } };
+  const two = { deploy: { replicas: 2, labels: APPLICATION }, environment: { SLOT: "{{.Task.Slot}}" } };
   await stack.deploy(server(two));
   await upload(stack, "$SLOT");
   const refusal = await stack.refuses(server({ ...two, ...MOUNT }), /leave out `docker pause`/);
