@@ -106,7 +106,6 @@ function stackConfig(dir: string, { draft, images: { repository, logins } }: Ans
     // Without this key, a release would read any `.env` that a colleague has.
     envFiles: draft.envFiles.map(file => path.relative(dir, file)),
     variables: plainVariables.length > 0 ? Object.fromEntries(plainVariables) : undefined,
-    readinessCheck: true,
     build: repository && { repository },
     registries: logins.length > 0 ? logins.map(({ server, username }) => ({ server, username })) : undefined,
   };

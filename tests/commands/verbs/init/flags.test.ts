@@ -38,7 +38,6 @@ test("without a domain, there is no ingress, and only the chosen port is open", 
         compose: "../docker-compose.yml",
         overrides: ["compose.swarm.yaml"],
         envFiles: [],
-        readinessCheck: true,
       },
     },
   });
@@ -65,7 +64,6 @@ test.each<Partial<Flags>>([{}, { repository: " Cluster" }, { registryUser: "me" 
       shop: {
         compose: "../docker-compose.yml",
         envFiles: [],
-        readinessCheck: true,
         build: { repository: "cluster" },
       },
     });
