@@ -79,8 +79,9 @@ export function translateServices(
     for (const [i, hook] of (service.pre_start ?? []).entries())
       warnOfVariableNames(`services.${name}.pre_start[${i}].environment`, hook.environment, translation);
 
-    const sourceMounts = sourceMountsOf(service, buildFor(name, file, builds), translation.project);
-    reportFrozenCode(name, sourceMounts.keys(), file, translation);
+    const build = buildFor(name, file, builds);
+    const sourceMounts = sourceMountsOf(service, build, translation.project);
+    reportFrozenCode(name, build, file, translation);
     const reachable = routes.of(name, withLoopbackHostEntry(name, service, translation));
     const mounted = localMounts.of(name, reachable, sourceMounts);
     warnOfPrivateFiles(name, mounted, translation);

@@ -1,4 +1,5 @@
 /** Finds mounts that shadow the code in a service's image. */
+import { existsSync } from "node:fs";
 import * as path from "node:path";
 
 import { toFile } from "../../../common/advice";
@@ -51,16 +52,32 @@ export function sourceMountsOf(
       if (isCode(folder, target, build) && isInImage(folder, target, service, build))
         sourceFolders.set(mount, folder);
     } else if (mount.type === "volume" && mount.source) {
-      const { copies, workdir } = imageOf(build);
-      // A named volume shadows code if the Dockerfile copies code to its target: the whole context, or into WORKDIR.
-      const copy = copies.find(
-        ({ from, to }) =>
-          to === target && (from === build.context || to === workdir) && isCode(from, to, build),
-      );
-      if (copy) sourceFolders.set(mount, copy.from);
+      const code = codeAt(target, build);
+      if (code) sourceFolders.set(mount, code);
     }
   }
   return sourceFolders;
+}
+
+/** Returns the local folder of code that the Dockerfile copies to `target`: the whole context, into WORKDIR, or `src`. */
+function codeAt(target: string, build: Build): string | undefined {
+  const { copies, workdir } = imageOf(build);
+  const copy = copies.find(
+    ({ from, to }) => to === target && (from === build.context || to === workdir) && isCode(from, to, build),
+  );
+  const source = path.join(build.context, "src");
+  const isSource = destinationsOf(source, build, copies).includes(target) && isCode(source, target, build);
+  return copy?.from ?? (isSource ? source : undefined);
+}
+
+/** Returns whether `target` contains WORKDIR, into which the Dockerfile copies code, or what an earlier stage has compiled. */
+function containsWorkingCode(target: string, build: Build): boolean {
+  const { copies, inputs, workdir } = imageOf(build);
+  if (!isInside(workdir, target) || isNamedLikeData("", target)) return false;
+
+  const isCompiled = (from: string) =>
+    (!existsSync(from) || isIgnored(build, from)) && inputs.some(input => isInside(from, input.from));
+  return copies.some(({ from, to }) => isInside(to, workdir) && (hasCode(from) || isCompiled(from)));
 }
 
 /**
@@ -105,20 +122,21 @@ function isInImage(folder: string, target: string, service: Service, build: Buil
   return folder === build.context && destinations.length > 0 && !startsThere;
 }
 
-/** Reports the named volumes among a service's source mounts. Docker fills a volume from the image only once. */
+/** Reports the named volumes that shadow a service's code. Docker fills a volume from the image only once. */
 export function reportFrozenCode(
   name: string,
-  mounts: Iterable<Mount>,
+  build: Build | undefined,
   file: ComposeFile,
   { stack, addHazard }: TranslationContext,
 ): void {
+  const service = getOwnProperty(file.services, name) ?? {};
   const absolute = (target: unknown) => path.posix.resolve("/", String(target));
-  const allowed = valuesOfLabel(getOwnProperty(file.services, name) ?? {}, "allow-old-code").map(absolute);
+  const allowed = valuesOfLabel(service, "allow-old-code").map(absolute);
 
-  for (const mount of mounts) {
-    const { type, source = "" } = mount;
+  for (const { type, source, ...mount } of service.volumes ?? []) {
     const target = absolute(mount.target);
-    if (type !== "volume" || allowed.includes(target)) continue;
+    if (!build || type !== "volume" || !source || allowed.includes(target)) continue;
+    if (!codeAt(target, build) && !containsWorkingCode(target, build)) continue;
 
     const declared = getOwnProperty(file.volumes, source);
     const volume = declared?.name ?? (declared?.external ? source : `${stack}_${source}`);

@@ -31,6 +31,13 @@ test.each<[string, Contents]>([
   ["./web:/app", { "web/yarn.lock": "1" }],
   ["./web/src:/app/src", {}],
   ["code:/app", {}],
+  ["code:/app/src", {}],
+  ["code:/app", { "web/Dockerfile": "FROM node\nWORKDIR /app\nCOPY src src" }],
+  ["code:/home/node", { "web/Dockerfile": "FROM node\nWORKDIR /home/node/app\nCOPY . ." }],
+  [
+    "code:/app",
+    { "web/Dockerfile": "FROM node AS a\nCOPY . /b\nFROM node\nWORKDIR /app\nCOPY --from=a /b/dist dist" },
+  ],
   [".:/srv", { "web/Dockerfile": "FROM node\nCOPY . /srv/web" }],
   [
     "./web:/app",
@@ -56,6 +63,9 @@ test.each<[string, Contents]>([
   ["./web/uploads:/app/uploads", { "web/uploads/a.js": "1" }],
   ["./web/photos:/app/photos", { "web/photos/a.jpg": "1" }],
   ["code:/app/uploads", {}],
+  ["code:/app/node_modules", { "web/node_modules/a.js": "1" }],
+  ["code:/work", { "web/Dockerfile": "FROM node\nCOPY . /app\nWORKDIR /work" }],
+  ["code:/app", { "web/Dockerfile": "FROM node\nWORKDIR /app\nCOPY seed.json .", "web/seed.json": "1" }],
 ])("the mount %s with %j is needed", (mount, files) =>
   expect(adviceFor(mount, files)).not.toContain("remove the mount"),
 );
