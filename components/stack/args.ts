@@ -68,8 +68,8 @@ export interface SwarmStackArgs {
    */
   readonly dockerConfig?: pulumi.Input<string>;
   /**
-   * Enables image builds for services that have a `build` key. Builds run on the machine that runs Pulumi. @default none:
-   * the services' `build` keys are ignored
+   * Enables image builds for services that have a `build` key. Builds run on the machine that runs Pulumi. Without it,
+   * a service that has both `build` and a fixed `image` is refused, because its code would never be deployed. @default none
    */
   readonly build?: BuildOptions;
   /**

@@ -1,4 +1,4 @@
-/** The type of the findings that hazards.ts judges. The CLI reads compose files too, so this file loads nothing. */
+/** The findings that hazards.ts judges, and their messages. The CLI reads compose files too, so this file loads nothing. */
 import type { ValidationError } from "../common/errors";
 import type { Tree } from "./compose/tree";
 
@@ -34,4 +34,14 @@ export interface DeployedBefore {
   /** Returns whether a key such as `volumes` or `deploy.labels` had its present value. */
   hasSameSetting(key: string): boolean;
   hasSameVariable(name: string): boolean;
+  /** Returns whether the deployment had a service, which may be another one than the hazard's. */
+  hasService(name: string): boolean;
 }
+
+/** Returns each message once. Several services may share a hazard. */
+export const messagesOf = (hazards: readonly Hazard[]): ValidationError[] => [
+  ...new Map(hazards.map(({ path, reason }) => [path + reason, { path, reason }])).values(),
+];
+
+export const warningsOf = (hazards: readonly Hazard[]): string[] =>
+  messagesOf(hazards).map(({ path, reason }) => `${path}: ${reason}`);

@@ -4,13 +4,13 @@
  * Each deployment lists its hazards in its secret input, which is no trigger. The list therefore changes only together
  * with the stack, and preview/snapshot.ts keeps it through a failed deployment. A new swarm does not affect the list.
  */
-import { raise, type ValidationError } from "../common/errors";
+import { raise } from "../common/errors";
 import { log } from "../common/log";
 import type { ServiceSnapshot, Snapshot, StackHistory } from "../last-state/stacks";
 import type { Compose } from "./compose/compose";
 import { getOwnProperty, treeOf } from "./compose/tree";
 import type { StackContext } from "./context";
-import type { Hazard } from "./hazard";
+import { type Hazard, messagesOf, warningsOf } from "./hazard";
 import { baselineOf, hasNeverBegun, snapshotOf } from "./preview/snapshot";
 import { isRestored, restoreAdvice } from "./restored";
 
@@ -38,14 +38,6 @@ export async function refuseNewHazards(
   return [...new Set(hazards.map(idOf))].sort();
 }
 
-/** Returns each message once. Several services may share a hazard. */
-const messagesOf = (hazards: readonly Hazard[]): ValidationError[] => [
-  ...new Map(hazards.map(({ path, reason }) => [path + reason, { path, reason }])).values(),
-];
-
-export const warningsOf = (hazards: readonly Hazard[]): string[] =>
-  messagesOf(hazards).map(({ path, reason }) => `${path}: ${reason}`);
-
 function alreadyRuns(hazard: Hazard, compose: Compose, history: StackHistory): boolean {
   const { before, accepted } = baselineOf(history) ?? {};
   // If the state does not tell what runs, a refusal could block a hotfix or a recovery.
@@ -72,6 +64,7 @@ function ranUnrecorded(
     hasSameSetting: name =>
       getOwnProperty(former?.settings, name) === getOwnProperty(present?.settings, name),
     hasSameVariable: name => variableOf(former, name) === variableOf(present, name),
+    hasService: name => Object.hasOwn(before.services, name),
   });
 }
 

@@ -7,7 +7,8 @@ import { describesChanges, log } from "../common/log";
 import { deferred, known } from "../common/run";
 import { unreadableStateError } from "../last-state/read";
 import type { EnvSource } from "../last-state/stacks";
-import { provideImages } from "./build/images";
+import { nameImages, type ProvidedImages, provideImages } from "./build/images";
+import { secretArgumentHazards } from "./build/known-secrets";
 import type { Upload } from "./build/upload";
 import { type Compose, inspectCompose, readCompose, type Sources } from "./compose/compose";
 import { folderOf } from "./compose/load/files";
@@ -17,26 +18,29 @@ import { mapValues } from "./compose/tree";
 import type { StackContext } from "./context";
 import { editedEnvFileNotes } from "./edited-env-files";
 import { describeFolders } from "./folders";
-import { refuseNewHazards, warningsOf } from "./hazards";
+import { warningsOf } from "./hazard";
+import { refuseNewHazards } from "./hazards";
 import { envSourcesOf, lostEnvFileErrors } from "./lost-env-files";
 import { closedPortWarnings, reservedPortErrors } from "./ports";
 import { sampleKeyHazards } from "./sample-keys";
 import { unservedUrlErrors } from "./served-names";
+import { unbuiltCodeHazards } from "./unbuilt-code";
 import { secretNames, unusedVariableWarnings, variablesAsText } from "./variables";
+
+interface RealStack extends Compose {
+  /** The hash of the sources of each image that is built for the stack. */
+  readonly imageSources: Record<string, string>;
+  readonly origin: Origin;
+  readonly hazardIds: string[];
+  /** The warnings about sample signing keys, which `status` repeats. */
+  readonly sampleKeys: string[];
+  readonly envSources: EnvSource[];
+}
 
 /** The desired state of a stack, as read from its compose files. */
 export interface Plan {
-  /** The stack with all its values, and the sources' hashes of the images that are built for it. Secret. */
-  readonly real: pulumi.Output<
-    Compose & {
-      readonly imageSources: Record<string, string>;
-      readonly origin: Origin;
-      readonly hazardIds: string[];
-      /** The warnings about sample signing keys, which `status` repeats. */
-      readonly sampleKeys: string[];
-      readonly envSources: EnvSource[];
-    }
-  >;
+  /** The stack with all its values. Secret. */
+  readonly real: pulumi.Output<RealStack>;
   /** The stack with each secret value replaced by `HIDDEN`, for display in a preview. */
   readonly redacted: pulumi.Output<Compose>;
   /** What the stack was read from. Secret. */
@@ -89,11 +93,6 @@ export function planOf(context: StackContext): Plan {
     const keys = merged
       ? sampleKeyHazards({ ...requested, secrets }, real, merged, await known(openPorts))
       : [];
-    const hazardIds = await refuseNewHazards(context, real, [
-      ...real.hazards,
-      ...context.argumentHazards,
-      ...keys,
-    ]);
 
     const variables = mapValues(requested.variables, (value, key) => (secret.includes(key) ? HIDDEN : value));
     const redacted = readCompose({ ...requested, variables, secrets, hides: true });
@@ -118,8 +117,9 @@ export function planOf(context: StackContext): Plan {
     const envSources = merged ? envSourcesOf(merged) : [];
     const passwords = real.passwords.map(([, value]) => value);
     const origin = originOf(folderOf(given.files));
-    const building = {
+    const building = repository !== undefined && {
       errorPrefix,
+      repository,
       stack: name,
       cluster,
       redeploy,
@@ -130,11 +130,19 @@ export function planOf(context: StackContext): Plan {
       deployed,
       parent,
     };
+    const named = building && nameImages(real, building);
 
-    const { sources: imageSources, upload } =
-      repository === undefined
-        ? { sources: {} }
-        : await provideImages(real, redacted, { ...building, repository });
+    const hazardIds = await refuseNewHazards(context, real, [
+      ...real.hazards,
+      ...context.argumentHazards,
+      ...keys,
+      ...(merged ? unbuiltCodeHazards(requested, merged) : []),
+      ...secretArgumentHazards(real, redacted),
+      ...(named ? named.hazards : []),
+    ]);
+    const { sources: imageSources, upload }: ProvidedImages = named
+      ? await provideImages(real, redacted, named, building)
+      : { sources: {} };
 
     // If a preflight check refuses the update, a running build would delay its end.
     if (upload) known(context.connection).catch(() => upload.stopBuilds());
@@ -181,7 +189,7 @@ export function planOf(context: StackContext): Plan {
       });
 
   return {
-    real: pulumi.secret(real),
+    real: pulumi.secret(real).apply<RealStack>(stack => stack),
     redacted: variants.redacted,
     sources: pulumi.secret(sources),
     upload: uploading,

@@ -4,6 +4,7 @@ import * as path from "node:path";
 import type { ValidationError } from "../../../components/common/errors";
 import { swarmPorts } from "../../../components/network/ports";
 import { checkBuilds } from "../../../components/stack/build/images";
+import { secretArgumentHazards } from "../../../components/stack/build/known-secrets";
 import { readCompose } from "../../../components/stack/compose/compose";
 import type { ComposeError } from "../../../components/stack/compose/errors";
 import { within } from "../../../components/stack/compose/load/disk";
@@ -14,6 +15,7 @@ import { REMOVE_SOURCE } from "../../../components/stack/compose/translate/sourc
 import { listOf, mapValues, treeOf } from "../../../components/stack/compose/tree";
 import { samplesIn } from "../../../components/stack/compose/weak-secrets";
 import { describeFolders } from "../../../components/stack/folders";
+import { warningsOf } from "../../../components/stack/hazard";
 import { closedPortWarnings, reservedPortErrors } from "../../../components/stack/ports";
 import { mayBePublic } from "../../values/secrecy";
 import type { Draft } from "./draft/draft";
@@ -150,11 +152,14 @@ export function previewWarnings(draft: Draft, open: readonly string[]): string[]
 
   const warnings = [
     ...compose.warnings,
-    ...compose.hazards.map(({ path, reason }) => `${path}: ${reason}`),
     ...describeFolders(draft.application.name, { folders }, []).warnings,
     ...closedPortWarnings(compose, { toAll: [...open], toSome: [] }),
   ];
-  checkBuilds({ ...compose, folders }, compose.builds, "", warning => warnings.push(warning));
+  const { hazards } = checkBuilds({ ...compose, folders }, compose.builds, "", warning =>
+    warnings.push(warning),
+  );
+  const inArguments = secretArgumentHazards(compose, readCompose({ ...draft.values.sources, hides: true }));
+  warnings.push(...warningsOf([...compose.hazards, ...hazards, ...inArguments]));
 
   // The configuration names stored files relative to the project.
   const withRelativePath = (text: string, file: string) =>

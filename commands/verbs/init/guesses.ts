@@ -96,7 +96,6 @@ export const DRIVER_ADDRESSES = [
 export const OTHER_SWITCH = /(?<!(DISABLE|NO)_)DEBUG|_RELOAD$|^DISABLE_AUTH$/;
 export const SETTINGS_VARIABLE = /SETTINGS(_MODULE)?$|^FLASK_CONFIG$/;
 export const NO_PASSWORD = /_AUTH_METHOD=trust$|ALLOW_EMPTY_(ROOT_)?PASSWORD=(yes|true|1)$/;
-export const SECRET = /(PASS(WORD|WD)?|PWD|SECRET|TOKEN|KEY|KEY_BASE|SALT)$/i;
 /** Further secrets that a stack usually shares with nobody else. */
 export const INTERNAL_SECRET =
   /(JWT_SECRET|^(DB|DATABASE|POSTGRES|MYSQL|MARIADB|MONGO|REDIS)\w*_PASS(WORD)?)$/;

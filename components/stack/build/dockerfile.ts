@@ -1,6 +1,6 @@
 /**
- * Reads what a Dockerfile says about its image: https://docs.docker.com/reference/dockerfile/. The result is only for
- * advice, because the base image and the effects of `RUN` are not known.
+ * Reads what a Dockerfile says about its image: https://docs.docker.com/reference/dockerfile/. The result is
+ * incomplete, because the base image and the effects of `RUN` are not known.
  */
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
@@ -18,6 +18,10 @@ export const BUILDER_ARCHITECTURE = "builder";
 export interface Copy {
   readonly from: string;
   readonly to: string;
+  /** Set if the source ends in `*`, so that it also matches longer names. */
+  readonly isPrefix?: true;
+  /** Set for `COPY --exclude`, which leaves some of the files out. */
+  readonly hasExclusions?: true;
 }
 
 interface Run {
@@ -134,7 +138,7 @@ export function stagesOf(build: Build): Stage[] {
       case "COPY": {
         const sourceStage = /--from=(\S+)/.exec(flags)?.[1];
         if (sourceStage) copyFromStage(stage, words, useStage(sourceStage) ?? emptyStage());
-        else copyFromContext(stage, words, build.context);
+        else copyFromContext(stage, words, build.context, flags.includes("--exclude"));
       }
     }
   }
@@ -218,7 +222,12 @@ const pairsOf = (words: readonly string[]): object =>
  * Adds the sources and the destination of a `COPY` or `ADD` to a stage.
  * @param words - The instruction's arguments.
  */
-function copyFromContext(stage: Stage, words: readonly string[], context: string): void {
+function copyFromContext(
+  stage: Stage,
+  words: readonly string[],
+  context: string,
+  hasExclusions: boolean,
+): void {
   const destination = words.at(-1) ?? "";
   const to = path.resolve(stage.workdir, destination);
   const isIntoFolder = /[/.]$/.test(destination) || to === stage.workdir;
@@ -228,6 +237,8 @@ function copyFromContext(stage: Stage, words: readonly string[], context: string
     stage.copies.push({
       from,
       to: isIntoFolder && !isFolder(from) ? path.join(to, path.basename(from)) : to,
+      ...(/[^/]\*$/.test(source) && { isPrefix: true }),
+      ...(hasExclusions && { hasExclusions }),
     });
   }
 }
@@ -243,11 +254,11 @@ function copyFromStage(stage: Stage, words: readonly string[], sourceStage: Stag
   stage.inputs = distinct([...stage.inputs, ...sourceStage.inputs, ...sourceStage.copies]);
   // Each earlier copy either lies inside the copied path and moves whole, or contains that path and moves in part.
   for (const source of words.slice(0, -1).map(word => path.resolve("/", word)))
-    for (const { from, to } of [...sourceStage.copies])
+    for (const { from, to, ...options } of [...sourceStage.copies])
       if (isInside(to, source))
-        stage.copies.push({ from, to: path.join(destination, path.relative(source, to)) });
+        stage.copies.push({ ...options, from, to: path.join(destination, path.relative(source, to)) });
       else if (isInside(source, to))
-        stage.copies.push({ from: path.join(from, path.relative(to, source)), to: destination });
+        stage.copies.push({ ...options, from: path.join(from, path.relative(to, source)), to: destination });
   stage.copies = distinct(stage.copies);
 }
 

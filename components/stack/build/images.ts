@@ -16,11 +16,13 @@ import type { Compose } from "../compose/compose";
 import { HIDDEN } from "../compose/load/variables";
 import type { Build } from "../compose/translate/builds";
 import type { Tree } from "../compose/tree";
+import type { Hazard } from "../hazard";
 import { buildAll, type BuildRun, isDockerStopped, isPushed, runBuild, whyNoBuildx } from "./buildx";
 import { ignoreFileOf } from "./context";
 import { InvalidPattern } from "./dockerignore";
 import { Hasher } from "./hash";
-import { passwordArgWarnings, privateFileWarnings, secretLeakErrors } from "./leaks";
+import { copiedSecretHazards, copiedSecretsOf } from "./known-secrets";
+import { privateFileWarnings, secretLeakErrors } from "./leaks";
 import { platformWarnings } from "./platform";
 import { uncommittedFileWarnings } from "./uncommitted";
 import { storeErrors, Upload } from "./upload";
@@ -54,6 +56,14 @@ export interface ProvidedImages {
   readonly upload?: Upload;
 }
 
+/** The images of a stack, before any of them is built. */
+export interface NamedImages {
+  /** The name of each service's image, tagged with its content hash. */
+  readonly images: ReadonlyMap<string, string>;
+  readonly hasher: Hasher;
+  readonly hazards: readonly Hazard[];
+}
+
 /**
  * Writes the names of the built images into both copies of the stack (with real and with masked secrets). Except in a
  * preview or a unit test, also builds and pushes the images that their registry lacks.
@@ -64,10 +74,10 @@ export interface ProvidedImages {
 export async function provideImages(
   real: Compose,
   redacted: Compose,
+  { images, hasher }: NamedImages,
   settings: BuildSettings,
 ): Promise<ProvidedImages> {
   const { errorPrefix, repository, deployed, parent } = settings;
-  const { images, hasher } = nameImages(real, settings);
   for (const compose of [real, redacted]) setImages(compose, images);
   const runs = buildRunsOf(real, images, settings);
   const sources = Object.fromEntries(
@@ -109,10 +119,15 @@ export async function provideImages(
   return { sources };
 }
 
-/** Returns the image name, tagged with its content hash, for each service that has a `build`. */
-function nameImages(real: Compose, settings: BuildSettings): { images: Map<string, string>; hasher: Hasher } {
+/** Checks the builds, and names their images. */
+export function nameImages(real: Compose, settings: BuildSettings): NamedImages {
   const { errorPrefix, stack, cluster, repository, redeploy, masked, parent } = settings;
-  const { tags, errors, hasher } = checkBuilds(real, masked, redeploy, text => void log.warn(text, parent));
+  const { tags, errors, hazards, hasher } = checkBuilds(
+    real,
+    masked,
+    redeploy,
+    text => void log.warn(text, parent),
+  );
   const usesStore = repository === CLUSTER_REPOSITORY;
   raise(errorPrefix, [
     ...(usesStore ? storeErrors(real.builds, cluster) : repositoryErrors(repository)),
@@ -120,7 +135,7 @@ function nameImages(real: Compose, settings: BuildSettings): { images: Map<strin
   ]);
 
   const prefix = usesStore ? storeRepository(stack) : repository;
-  return { images: new Map([...tags].map(([name, tag]) => [name, `${prefix}:${tag}`])), hasher };
+  return { images: new Map([...tags].map(([name, tag]) => [name, `${prefix}:${tag}`])), hasher, hazards };
 }
 
 /** Returns a validation error unless `build.repository` is `cluster` or a valid repository name. */
@@ -133,8 +148,8 @@ export function repositoryErrors(repository: string): ValidationError[] {
 }
 
 /**
- * Reads each build's files. Returns the content hashes by service, and the validation errors. Warns about leaked
- * secrets and mismatched platforms.
+ * Reads each build's files. Returns the content hashes by service, the validation errors, and the secrets
+ * that would be copied into images. Warns about other private files and mismatched platforms.
  * @param real - The stack with its secret values.
  * @param masked - The same builds with each secret variable replaced by a placeholder.
  * @param redeploy - The stack's `redeploy` argument, which is part of each hash.
@@ -144,7 +159,8 @@ export function checkBuilds(
   masked: Compose["builds"],
   redeploy: string,
   warn: (text: string) => void,
-): { tags: Map<string, string>; errors: ValidationError[]; hasher: Hasher } {
+): { tags: Map<string, string>; errors: ValidationError[]; hazards: Hazard[]; hasher: Hasher } {
+  const hazards: Hazard[] = [];
   const errors: ValidationError[] = [];
   const hasher = new Hasher(redeploy, real.composeFiles);
   const tags = new Map<string, string>();
@@ -153,9 +169,13 @@ export function checkBuilds(
     try {
       tags.set(name, hasher.of(build));
       const { entries } = hasher.contextOf(build);
+      const copied = copiedSecretsOf(build, entries, real);
+      const sharing = Object.keys(real.builds).filter(other => real.builds[other]?.context === build.context);
+      hazards.push(...copied.flatMap(secret => copiedSecretHazards(secret, build, sharing, real)));
+
+      const others = entries.filter(entry => !copied.some(secret => secret.name === entry.name));
       for (const warning of [
-        ...passwordArgWarnings(name, build, real),
-        ...privateFileWarnings(name, build, entries, real),
+        ...privateFileWarnings(name, build, others, real),
         ...platformWarnings(name, build),
       ])
         warn(warning);
@@ -163,7 +183,7 @@ export function checkBuilds(
       errors.push({ path: `services.${name}.build`, reason: whyUnreadable(error, build) });
     }
   }
-  return { tags, errors, hasher };
+  return { tags, errors, hazards, hasher };
 }
 
 /** Returns the message for an error in reading a build's files. Rethrows any other kind of error. */

@@ -10,15 +10,14 @@ import { isOptional } from "../compose/load/variables";
 import type { Build } from "../compose/translate/builds";
 import { unlessUnreadable } from "../compose/translate/folders";
 import { listOf, treeOf } from "../compose/tree";
+import { PUBLIC_NAME } from "../compose/weak-secrets";
 import { type Entry, ignoreFileOf } from "./context";
 import { buildMayRead, destinationsOf, imageOf, isNamedInDockerfile } from "./dockerfile";
 import { lineFor } from "./dockerignore";
+import { IN_HISTORY } from "./known-secrets";
 
 /** Shorter secrets are not searched for, because they could occur in any text by chance. */
 const MIN_SECRET_LENGTH = 8;
-/** Matches the names of variables that are public by design, such as API keys for the browser. */
-const PUBLIC_NAME = /public|publishable|^(vite|react_app|vue_app|gatsby)_/i;
-const IN_HISTORY = "anybody who pulls the image could read in the image's history";
 
 const containsSecret = (text: string, secret: string): boolean =>
   secret.trim().length >= MIN_SECRET_LENGTH && text.includes(secret.trim());
@@ -48,22 +47,6 @@ export function secretLeakErrors(
     const advice = hasVariable ? ". If the value is not secret, pass it as a plain value in `variables`" : "";
     const reason = `contains a secret, which ${IN_HISTORY}; pass it with \`build.secrets\`${advice}`;
     return hasVariable || hasValue ? { path: `services.${name}.build.${key}`, reason } : [];
-  });
-}
-
-/** Returns a warning for each build argument that contains the value of a password-like variable from an env file. */
-export function passwordArgWarnings(name: string, { args }: Build, { passwords }: Compose): string[] {
-  return Object.entries(args).flatMap(([key, text]) => {
-    // Find a password that is in the argument's value, or has the argument's name. Skip names that are public by design.
-    const [variable] =
-      passwords.find(
-        ([variable, value]) =>
-          !PUBLIC_NAME.test(variable) && (containsSecret(text, value) || (variable === key && value !== "")),
-      ) ?? [];
-
-    return variable === undefined || PUBLIC_NAME.test(key)
-      ? []
-      : `services.${name}.build.args.${key}: contains the value of ${variable}, which ${IN_HISTORY}. If the value is a secret, pass it with \`build.secrets\``;
   });
 }
 
@@ -130,7 +113,7 @@ export function privateFileWarnings(
     unmountedEnvFiles[0] &&
       `If the application reads ${unmountedEnvFiles.join(" or ")} from the image, first add that file to the service's \`env_file\`, and mount the file with \`:ro\` where the application expects it, such as ${pathInImage(unmountedEnvFiles[0])}.`,
     secrets.some(file => isEnvFile(file) && buildMayRead(absolutePathOf(file), stage)) &&
-      "If the build reads values from an env file, first pass those values in `build.args`.",
+      "If the build reads values from an env file, first pass those values in `build.args`, and any secrets in `build.secrets`.",
     `Add these lines at the end of ${ignoreFileOf(build)}:`,
   ];
 

@@ -48,6 +48,12 @@ export interface Compose {
   readonly passwords: (readonly [name: string, value: string])[];
   /** The absolute paths of the local files that contain secrets. */
   readonly secretFiles: string[];
+  /** Those of `secretFiles` that were read as env files. */
+  readonly envFiles: string[];
+  /** Those of `secretFiles` that are the `file` of a secret. */
+  readonly declaredSecrets: string[];
+  /** The variables of all env files. */
+  readonly envEntries: (readonly [name: string, value: string])[];
   readonly composeFiles: string[];
   readonly release: Record<string, Release>;
   readonly builds: Record<string, Build>;
@@ -98,6 +104,9 @@ const EMPTY_STACK: Omit<Compose, "errors"> = {
   plain: [],
   passwords: [],
   secretFiles: [],
+  envFiles: [],
+  declaredSecrets: [],
+  envEntries: [],
   composeFiles: [],
   release: {},
   builds: {},
@@ -237,16 +246,26 @@ function deployedServices(
 function secretsOf(
   { file, uploads }: FileTranslation,
   disk: Disk,
-): Pick<Compose, "hidden" | "plain" | "passwords" | "secretFiles"> {
+): Pick<
+  Compose,
+  "hidden" | "plain" | "passwords" | "secretFiles" | "envFiles" | "declaredSecrets" | "envEntries"
+> {
+  const envFiles = [...disk.envPaths];
+  const declaredSecrets = Object.values(file.secrets ?? {}).flatMap(secret =>
+    secret.file ? path.resolve(secret.file) : [],
+  );
   return {
     hidden: disk.values.map(([, value]) => value),
     plain: plainValues(disk.values),
     passwords: passwordsIn(disk.values),
     secretFiles: [
-      ...disk.envPaths,
-      ...Object.values(file.secrets ?? {}).flatMap(secret => secret.file ?? []),
-      ...uploads.secretFiles,
-    ].map(secretFile => path.resolve(secretFile)),
+      ...envFiles,
+      ...declaredSecrets,
+      ...[...uploads.secretFiles].map(upload => path.resolve(upload)),
+    ],
+    envFiles,
+    declaredSecrets,
+    envEntries: disk.values,
   };
 }
 

@@ -37,7 +37,3 @@ export function replacePassword(text: string, password: string, replacement: str
 
 export const hasPassword = (text: string, password: string): boolean =>
   replacePassword(text, password, `${password}!`) !== text;
-
-/** Returns the password of a URL or a connection string. */
-export const passwordIn = (text: string): string | undefined =>
-  (/:\/\/[^/:]*:(.*)@/.exec(text) ?? /\b(?:password|pwd)=([^;&\s]+)/i.exec(text))?.[1];

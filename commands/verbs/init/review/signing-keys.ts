@@ -1,11 +1,10 @@
 /** Replaces the keys that only the application checks, such as `SECRET_KEY`, if others may know them. */
-import { NO_SECRET, SIGNING_KEY } from "../../../../components/stack/compose/weak-secrets";
+import { NO_SECRET, SECRET, SIGNING_KEY } from "../../../../components/stack/compose/weak-secrets";
 import { assign, overrideChange } from "../draft/assign";
 import type { Draft } from "../draft/draft";
 import { literal } from "../draft/override";
 import { groupByNameAndValue, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { namesOf, type Suggestion } from "../draft/suggestion";
-import { SECRET } from "../guesses";
 import { isDataStore } from "../site/fronts";
 import { randomKeyFor, weakSecretPredicate } from "./secrets";
 

@@ -3,6 +3,7 @@ import * as path from "node:path";
 
 import { isCommitted } from "../../../../components/common/git";
 import { quote } from "../../../../components/common/quote";
+import { passwordIn, SECRET } from "../../../../components/stack/compose/weak-secrets";
 import { ADDRESS_VARIABLE, BUILD_VARIABLE } from "../../../values/secrecy";
 import type { Draft } from "../draft/draft";
 import { servicesOf, type Setting, settingsOf } from "../draft/settings";
@@ -14,7 +15,6 @@ import {
   ON,
   OTHER_SWITCH,
   PROXY,
-  SECRET,
   SERVER_PASSWORD,
   SETTINGS_VARIABLE,
 } from "../guesses";
@@ -23,7 +23,6 @@ import { isDataStore } from "../site/fronts";
 import { firewallRule } from "../site/ports";
 import type { Site } from "../site/site";
 import { startScriptOf } from "./commands";
-import { passwordIn } from "./password-text";
 import { weakPasswords } from "./passwords";
 import { isShortOrPlaceholder, weakSecretPredicate } from "./secrets";
 

@@ -1,5 +1,5 @@
 /** Offers the site's domain for the values in which an application expects its own address. */
-import { PLACEHOLDER } from "../../../../components/stack/compose/weak-secrets";
+import { PLACEHOLDER, SECRET } from "../../../../components/stack/compose/weak-secrets";
 import { ADDRESS_VARIABLE } from "../../../values/secrecy";
 import { replacePart } from "../draft/assign";
 import type { Draft } from "../draft/draft";
@@ -7,7 +7,7 @@ import { groupByNameAndValue, servicesOf, type Setting, settingsOf } from "../dr
 import { combine, namesOf, type Suggestion } from "../draft/suggestion";
 import { apply, tryToApply } from "../draft/verify";
 import { hostNamesOf } from "../draft/view";
-import { DATA_STORE, LOCAL_ADDRESS, SECRET } from "../guesses";
+import { DATA_STORE, LOCAL_ADDRESS } from "../guesses";
 import { isNone, itemsOf, type Questions, refuse, say } from "../questions";
 import { printNewChanges } from "../review/review";
 import { settingsNamed } from "../values/settings";

@@ -350,6 +350,6 @@ describe("builds", () => {
 
     expect(programs.read(".dockerignore")).not.toContain("build.env");
     expect(printed).not.toContain("Add these lines");
-    expect(printed.includes("the build needs build.env")).toBe(!isCommitted);
+    expect(printed.includes("copies build.env into the image")).toBe(!isCommitted);
   });
 });

@@ -1,9 +1,5 @@
 import { entriesOf } from "../../../../components/stack/build/context";
-import {
-  passwordArgWarnings,
-  privateFileWarnings,
-  secretLeakErrors,
-} from "../../../../components/stack/build/leaks";
+import { privateFileWarnings, secretLeakErrors } from "../../../../components/stack/build/leaks";
 import { readCompose } from "../../../../components/stack/compose/compose";
 import { HIDDEN } from "../../../../components/stack/compose/load/variables";
 import { type Contents, inFolder, read } from "../../helpers/compose/folder";
@@ -32,10 +28,7 @@ function leaks(keys: string, files: Contents = {}, rest = ""): { errors: string[
     const masked = readCompose({ ...sources, variables: { SECRET: HIDDEN } });
     const build = stack.builds.web;
     if (!build || stack.errors.length > 0) throw new Error(JSON.stringify(stack.errors));
-    const warnings = [
-      ...passwordArgWarnings("web", build, stack),
-      ...privateFileWarnings("web", build, entriesOf(build), stack),
-    ];
+    const warnings = privateFileWarnings("web", build, entriesOf(build), stack);
     return {
       errors: secretLeakErrors("web", build, masked.builds.web, stack).map(({ path }) => path),
       warnings: warnings.map(warning => warning.replaceAll(`${folder}/`, "")),
@@ -43,27 +36,12 @@ function leaks(keys: string, files: Contents = {}, rest = ""): { errors: string[
   });
 }
 
-const DOT_ENV = {
-  ".env":
-    "POSTGRES_PASSWORD=shop\nURL=https://shop.example.com\nNEXT_PUBLIC_MAPS_KEY=pk_made_up_123\nTOKEN=0123456789",
-  ".dockerignore": ".env",
-};
-
-test.each(["{ URL: '${URL}' }", "[NEXT_PUBLIC_MAPS_KEY]", "{ KEY: shop }"])(
-  "the build args %s are no secrets, whatever their names and substrings",
-  args => expect(leaks(`build: { args: ${args} }`, DOT_ENV)).toEqual({ errors: [], warnings: [] }),
-);
-
-test("a secret in a build is refused, and a value that is only named like one gets a warning", () => {
+test("a secret in a build is refused", () => {
   const secret = "secrets: { key: { file: key } }";
   expect(leaks("build: { args: { A: 'a${SECRET}' } }").errors).toEqual(["services.web.build.args"]);
   expect(
     leaks("secrets: [key], build: { labels: { a: a0123456789 } }", { key: "0123456789\n" }, secret).errors,
   ).toEqual(["services.web.build.labels"]);
-  expect(leaks("build: { args: { A: '${TOKEN}' } }", DOT_ENV)).toEqual({
-    errors: [],
-    warnings: [expect.stringContaining("build.args.A: contains the value of TOKEN")],
-  });
 });
 
 test.each<[string, Contents, string, string]>([
