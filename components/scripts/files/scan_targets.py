@@ -4,7 +4,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import Optional
 
-from model.mounts import has_disposable_label
+from model.mounts import has_disposable_label, is_global_agent
 from model.service import Lifecycle, Service, State, Task
 from model.spec import ServiceSpec
 from model.swarm import Swarm
@@ -41,8 +41,13 @@ class ScanTarget:
         return self.ignored if self.keeps_files else ["/"]
 
 
+def has_no_data(spec: ServiceSpec) -> bool:
+    """Returns whether a service's files may be lost, in its volumes and outside them."""
+    return has_disposable_label(spec.body) or is_global_agent(spec.body)
+
+
 def keeps_files(service: Service) -> bool:
-    return service.lifecycle is not Lifecycle.ONE_OFF and not has_disposable_label(service.spec.body)
+    return service.lifecycle is not Lifecycle.ONE_OFF and not has_no_data(service.spec)
 
 
 def mounted_paths(spec: ServiceSpec) -> list[str]:

@@ -172,9 +172,13 @@ def test_all_commands_agree_on_the_files(redis, arrange, is_lost):
         DISPOSABLE,
         {"deploy": IGNORED},
         {"deploy": {"labels": {"digitalocean-swarm.ignore-files": "/"}}},
+        {
+            "deploy": {"mode": "global"},
+            "volumes": [{"type": "bind", "source": "/var/log", "target": "/logs"}],
+        },
     ],
 )
-def test_all_commands_respect_the_labels(redis, keys):
+def test_all_commands_respect_the_labels_and_agents(redis, keys):
     redis.start(**keys)
     redis.write(DUMP)
     assert redis.verdicts() == all_say(False)

@@ -13,8 +13,7 @@ from files.advice import describe, unchecked, warnings_of
 from files.archives import ARCHIVES
 from files.refusal import refusal_lines
 from files.scan import Scan, scan, scan_thoroughly
-from files.scan_targets import ScanTarget, mounted_paths, scan_targets_of
-from model.mounts import has_disposable_label
+from files.scan_targets import ScanTarget, has_no_data, mounted_paths, scan_targets_of
 from model.service import Lifecycle, Service
 from model.swarm import Swarm
 from shared.service_labels import IGNORE_FILES_LABEL
@@ -65,7 +64,7 @@ def with_planned_labels(target: ScanTarget, plan: Plan) -> ScanTarget:
     new = plan.services.get(target.service)
     if new is None:
         return target
-    keeps_files = target.keeps_files and not has_disposable_label(new.spec.body)
+    keeps_files = target.keeps_files and not has_no_data(new.spec)
     return replace(
         target, ignored=new.spec.ignored_paths, mounted=mounted_paths(new.spec), keeps_files=keeps_files
     )
