@@ -84,7 +84,7 @@ def create_volumes(who: str, root: Path, volumes: list[Json]) -> None:
                 ask("POST", "/volumes/create", volume, at=socket)
         except EngineError as error:
             last_line = log.read_text(errors="replace").strip().rpartition("\n")[2]
-            reason = error if error.status else last_line
+            reason = error if error.status else last_line or "a temporary engine does not start"
             raise RepairError(f"the volume database could not be rebuilt: {reason}") from error
         finally:
             engine.kill()

@@ -176,6 +176,6 @@ engine_defect() {
 # Holds Docker's packages, so that `apt upgrade` cannot restart the containers. `pulumi up` upgrades Docker node by node.
 hold_engine() { apt-mark hold docker-ce docker-ce-cli containerd.io; }
 
-# Resets systemd's start counter, because systemd refuses to start Docker more than three times a minute. The reset fails
-# harmlessly if the unit is not loaded.
-allow_start() { systemctl reset-failed docker.service 2>/dev/null || true; }
+# Resets systemd's start counters, because systemd refuses to start Docker more than three times a minute, and limits its
+# socket too. The reset fails harmlessly if a unit is not loaded.
+allow_start() { systemctl reset-failed docker.socket docker.service 2>/dev/null || true; }

@@ -11,8 +11,8 @@ const PROBES = {
   engine: "systemctl show --property InvocationID docker.service",
   volumes:
     "docker volume ls --quiet --filter name=app_ | xargs -r docker volume inspect --format '{{.Name}} {{json .Options}}'",
-  // The certificate's subject has the node's ID and role.
-  membership: `stat --format '%n %i %W' ${SWARM_FOLDER} ${SWARM_FOLDER}/raft &&
+  // The certificate's subject has the node's ID and role. Only a manager has the folder raft.
+  membership: `find ${SWARM_FOLDER} -maxdepth 1 \\( -name swarm -o -name raft \\) | xargs stat --format '%n %i %W' &&
     openssl x509 -noout -subject -in ${SWARM_FOLDER}/certificates/swarm-node.crt`,
 } as const;
 
