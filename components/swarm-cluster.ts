@@ -24,6 +24,7 @@ import { DeletionProtection } from "./guards/deletion-protection";
 import { releaseVolumes } from "./guards/lost-volumes";
 import { restoreRemovedTag } from "./guards/removed-tag";
 import { CLUSTER_TYPE } from "./guards/renamed-cluster";
+import { adviceOf } from "./last-state/advice";
 import { followAliases } from "./last-state/components";
 import { STATE_FORMAT } from "./last-state/format";
 import { afterSettingsCheck, ignoredSettingsOutput } from "./last-state/ignored-settings";
@@ -176,6 +177,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
       ...outputsOf(this),
       ...ignoredSettingsOutput("SwarmCluster", name),
       stateFormat: STATE_FORMAT,
+      advice: this.clusterId.apply(() => adviceOf(this)),
     });
   }
 

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { warnOfUnknownKeys } from "../common/arguments";
 import { log } from "../common/log";
+import { advise } from "../last-state/advice";
 import { isWorld } from "../network/cidr";
 import { cutsConnections } from "../network/mesh";
 import { warningOf } from "../nodes/daemon";
@@ -17,10 +18,9 @@ export function warnOfArguments(
   warnOfUnknownKeys(ignored.unknown, cluster);
   pulumi.output(args.firewall.sshFrom).apply(ranges => {
     if (ranges.some(isWorld))
-      void log.warn(
+      void advise(cluster, "warn", [
         "firewall.sshFrom opens SSH to the world; allowing only your own address is enough",
-        cluster,
-      );
+      ]);
   });
 
   pulumi.all(Object.values(software).map(({ daemon }) => daemon)).apply(daemons => {

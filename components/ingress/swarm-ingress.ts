@@ -8,6 +8,7 @@ import { sortUnknownKeys } from "../common/misplaced";
 import { Reader } from "../common/reader";
 import { deferred, known } from "../common/run";
 import { orLastValue, wasSkipped } from "../common/skipped";
+import { adviceOf, advise } from "../last-state/advice";
 import { followAliases, formerNameOf } from "../last-state/components";
 import { afterSettingsCheck, ignoredSettingsOutput } from "../last-state/ignored-settings";
 import { balancerWithoutProxyProtocol, lastBalancerAddress } from "../last-state/ingress";
@@ -169,6 +170,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
     this.registerOutputs({
       address: this.address,
       access: this.access,
+      advice: pulumi.all([this.address, this.access]).apply(() => adviceOf(this)),
       ...ignoredSettingsOutput("SwarmIngress", name),
     });
   }
@@ -209,7 +211,9 @@ export class SwarmIngress extends pulumi.ComponentResource {
   }
 
   private logRecords(names: readonly string[]): void {
-    this.address.apply(address => log.info(`point these A records to ${address}: ${names.join(", ")}`, this));
+    this.address.apply(address =>
+      advise(this, "info", [`point these A records to ${address}: ${names.join(", ")}`]),
+    );
   }
 
   /**

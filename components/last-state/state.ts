@@ -76,6 +76,10 @@ export class LastState {
     return new Map(this.all<Outputs>(type).map(({ name, outputs }) => [name, outputs]));
   }
 
+  public outputsOf<Outputs>(urn: string): Partial<Outputs> {
+    return this.resources[urn]?.outputs ?? {};
+  }
+
   public has(urn: string): boolean {
     return urn in this.resources;
   }

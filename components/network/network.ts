@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ExistingCluster } from "../account/existing-cluster";
 import { map } from "../common/reader";
 import { known } from "../common/run";
+import { adviceOf } from "../last-state/advice";
 import { ControlEndpoint } from "./args";
 import { controlAddress } from "./control-address";
 import { inboundRules, outboundRules, type Peers, type Rule } from "./firewall";
@@ -99,6 +100,7 @@ export class Network extends pulumi.ComponentResource {
       vpc: this.vpc,
       tag: this.tag.name,
       controlAddress: this.reservedIp?.ipAddress,
+      advice: pulumi.all([this.vpc, this.firewall.id]).apply(() => adviceOf(this)),
       reservedIp: args.reservedIp && this.reservedIp?.ipAddress,
     });
   }

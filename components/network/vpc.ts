@@ -3,9 +3,9 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { ExistingCluster } from "../account/existing-cluster";
 import { raise, type ValidationError } from "../common/errors";
-import { log } from "../common/log";
 import { known } from "../common/run";
 import { SLOW_DELETES } from "../common/slow-deletes";
+import { advise } from "../last-state/advice";
 import { reportVpcOverlaps } from "./address-pools";
 import type { VpcOptions } from "./args";
 
@@ -128,10 +128,9 @@ function registerVpc(
   const vpc = new digitalocean.Vpc(name, args, { parent, customTimeouts: SLOW_DELETES, ...skipDeletion });
   if (isDefault)
     vpc.region.apply(region =>
-      log.warn(
+      advise(parent, "warn", [
         `this VPC has become the default VPC of ${region}. DigitalOcean never deletes a default VPC, so \`destroy\` will leave the VPC in your account. To avoid that, make another VPC the default (\`doctl vpcs update ID --default\`) and run \`pulumi up\` before you destroy the stack`,
-        vpc,
-      ),
+      ]),
     );
 
   return vpc;

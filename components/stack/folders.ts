@@ -15,12 +15,13 @@ export function describeFolders(
   stack: string,
   { folders }: Pick<Compose, "folders">,
   former: readonly string[],
-): { notes: string[]; warnings: string[] } {
+): Pick<Compose, "notes" | "warnings" | "advice"> {
   const notes: string[] = [];
   const warnings: string[] = [];
+  const advice: string[] = [];
   for (const [key, { at, path, absolutePath, hasFiles, isSource }] of Object.entries(folders)) {
     const line = `${at}: ${path} is the volume ${stack}_${key}`;
-    const advice = former.includes(key)
+    const fix = former.includes(key)
       ? "If the service needs those files, move them to another folder, and mount that folder with `:ro`"
       : `So \`pulumi up\` refuses this mount unless the swarm already has that volume. Add \`:ro\` to upload the files, or import them: ${importCommand(stack, key, absolutePath)}`;
 
@@ -30,10 +31,10 @@ export function describeFolders(
           ? `${line}, so releases do not update the code in that volume. ${REMOVE_SOURCE}. ${exportAdvice(`${stack}_${key}`)}`
           : `${at}: \`pulumi up\` refuses the mount of ${path}, unless that mount is already deployed. ${REMOVE_SOURCE}`,
       );
-    else if (hasFiles) warnings.push(`${line}, which does not get the folder's local files. ${advice}`);
+    else if (hasFiles) advice.push(`${line}, which does not get the folder's local files. ${fix}`);
     else notes.push(line);
   }
-  return { notes, warnings };
+  return { notes, warnings: [...warnings, ...advice], advice };
 }
 
 /**

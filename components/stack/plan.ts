@@ -5,6 +5,7 @@ import { raise } from "../common/errors";
 import { type Origin, originOf } from "../common/git";
 import { describesChanges, log } from "../common/log";
 import { deferred, known } from "../common/run";
+import { advise } from "../last-state/advice";
 import { unreadableStateError } from "../last-state/read";
 import type { EnvSource } from "../last-state/stacks";
 import { nameImages, type ProvidedImages, provideImages } from "./build/images";
@@ -22,6 +23,8 @@ import { warningsOf } from "./hazard";
 import { refuseNewHazards } from "./hazards";
 import { envSourcesOf, lostEnvFileErrors } from "./lost-env-files";
 import { closedPortWarnings, reservedPortErrors } from "./ports";
+import { latestTagNotes } from "./preview/ineffective";
+import { proxyStacks } from "./program-ingress";
 import { sampleKeyHazards } from "./sample-keys";
 import { unservedUrlErrors } from "./served-names";
 import { unbuiltCodeHazards } from "./unbuilt-code";
@@ -98,9 +101,9 @@ export function planOf(context: StackContext): Plan {
     const redacted = readCompose({ ...requested, variables, secrets, hides: true });
     const folders = describeFolders(name, real, last.folders);
 
-    // Each preview has the notes. After the first deployment, they stay out of the summary of `pulumi up`.
-    const isEphemeral = !last.isNew && !pulumi.runtime.isDryRun();
-    for (const note of [...real.notes, ...folders.notes]) void log.info(note, parent, undefined, isEphemeral);
+    // The user does not write the proxy's compose file.
+    const latest = proxyStacks().has(context.resourceName) ? [] : latestTagNotes(redacted, settingPrefix);
+    await advise(parent, "info", [...real.notes, ...folders.notes, ...latest]);
     if (merged && settingPrefix && describesChanges())
       for (const note of editedEnvFileNotes(context.resourceName, merged)) void log.info(note, parent);
 
@@ -110,7 +113,11 @@ export function planOf(context: StackContext): Plan {
       requested.variables,
       new Set([...(merged?.used ?? []), ...consents]),
     );
-    for (const warning of [...real.warnings, ...folders.warnings, ...unused]) void log.warn(warning, parent);
+    const advice = [...real.advice, ...folders.advice];
+    for (const warning of [...real.warnings, ...folders.warnings, ...unused])
+      if (!advice.includes(warning)) void log.warn(warning, parent);
+    await advise(parent, "warn", advice);
+
     // `real` masks nothing, and `redacted` masks both secret variables and values from env files. `masked` is in between: it
     // masks only the secret variables.
     const masked = secret.length > 0 ? readCompose({ ...requested, variables, secrets }) : real;
@@ -175,9 +182,9 @@ export function planOf(context: StackContext): Plan {
     };
   });
 
-  pulumi.all([variants.masked, openPorts]).apply(([compose, open]) => {
-    for (const warning of open ? closedPortWarnings(compose, open) : []) void log.warn(warning, parent);
-  });
+  pulumi
+    .all([variants.masked, openPorts])
+    .apply(([compose, open]) => advise(parent, "warn", open ? closedPortWarnings(compose, open) : []));
 
   // No service may publish the cluster's SSH port. If the cluster is in another project, check this in a separate `apply`:
   // the port may be unknown in a preview, and waiting for it would keep the preview from reporting other validation errors.

@@ -8,6 +8,7 @@ import { log, logMessage } from "../common/log";
 import { sortUnknownKeys } from "../common/misplaced";
 import { integer, Reader } from "../common/reader";
 import { known, stackDeployments } from "../common/run";
+import { adviceOf } from "../last-state/advice";
 import { followAliases } from "../last-state/components";
 import { historyOf, registerStack } from "../last-state/stacks";
 import { otherClusters, withProgramCluster } from "../ssh/access";
@@ -116,7 +117,11 @@ export class SwarmStack extends pulumi.ComponentResource {
     deployed.catch(() => undefined);
     stackDeployments().push(deployed);
     // `status` reads `sampleKeys`, which must describe a deployment that has succeeded.
-    this.registerOutputs({ services: this.services, sampleKeys: this.services.apply(() => sampleKeys) });
+    this.registerOutputs({
+      services: this.services,
+      sampleKeys: this.services.apply(() => sampleKeys),
+      advice: this.services.apply(() => adviceOf(this)),
+    });
   }
 }
 

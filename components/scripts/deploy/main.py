@@ -10,6 +10,7 @@ import sys
 from alerts.stacks import deploying
 from client.inspect import poll_stack
 from data.history import record_deployment
+from deploy.advice import record_advice
 from deploy.apply.client import StackClient
 from deploy.apply.extra_replica import remove_extra_replicas
 from deploy.apply.jobs import store_job_logins
@@ -76,6 +77,7 @@ def deploy(client: StackClient) -> None:
 
     deployment = run_plan(client, lock, prepared)
     record_deployment(console.who, request.name)
+    record_advice(console, prepared.plan)
     if initial_facts.is_recovery:
         record_recovery(console.who, request.name)
     stored = images_in(service.spec.template.image for service in deployment.monitor.services.values())

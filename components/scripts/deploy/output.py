@@ -4,6 +4,7 @@ import json
 
 from checks.proxy import Proxy
 from client.timers import has_volume_backups, timer_of
+from deploy.advice import warnings_to_print
 from deploy.apply.client import StackClient
 from deploy.apply.report import output_of, routes_output
 from deploy.deployment import Deployment
@@ -60,7 +61,7 @@ def print_plan(client: StackClient, prepared: Prepared) -> None:
 
     # The check after the deployment says where a search for files was incomplete.
     outages = outage_warnings(client.request, plan, swarm, with_files=losses.services)
-    for text in (*(warning.text for warning in (*plan.warnings, *outages)), *losses.warnings()):
+    for text in (*(warning.text for warning in (*warnings_to_print(plan), *outages)), *losses.warnings()):
         console.warn(text)
 
     # More or fewer replicas of a running service bring no new kind of volume.

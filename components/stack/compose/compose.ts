@@ -67,6 +67,8 @@ export interface Compose {
   /** Messages for the preview, one for each key that had to be translated or dropped for Swarm. */
   readonly notes: string[];
   readonly warnings: string[];
+  /** Those of the `warnings` that may need no action. */
+  readonly advice: string[];
   readonly hazards: Hazard[];
   /** Maps each `x-ports` URL, without its scheme, to the service that serves it. */
   readonly urls: Record<string, string>;
@@ -114,6 +116,7 @@ const EMPTY_STACK: Omit<Compose, "errors"> = {
   uploaded: [],
   notes: [],
   warnings: [],
+  advice: [],
   hazards: [],
   urls: {},
 };
@@ -146,7 +149,7 @@ function loadAndTranslate(
 ): Omit<Compose, "errors"> & { merged: Merged } {
   const loaded = loadSources(sources, collector);
   const { disk, files, lookUp, used } = loaded;
-  const messages: Messages = { notes: new Set(), warnings: new Set(), hazards: [] };
+  const messages: Messages = { notes: new Set(), warnings: new Set(), advice: new Set(), hazards: [] };
   const translation = contextOf(sources, loaded, collector, messages);
 
   const { file, written, allServices } = selectServices(sources, loaded, collector, translation);
@@ -194,6 +197,7 @@ function loadAndTranslate(
     uploaded: parts.localMounts.uploaded,
     notes: [...messages.notes],
     warnings: [...messages.warnings],
+    advice: [...messages.advice],
     hazards: messages.hazards,
     urls: parts.routes.urls,
   };
@@ -202,6 +206,7 @@ function loadAndTranslate(
 interface Messages {
   readonly notes: Set<string>;
   readonly warnings: Set<string>;
+  readonly advice: Set<string>;
   readonly hazards: Hazard[];
 }
 
@@ -210,7 +215,7 @@ function contextOf(
   { name: stack, variables, environment = {}, settingPrefix = "" }: Sources,
   { project, lookUp, disk }: Loaded,
   collector: ErrorCollector,
-  { notes, warnings, hazards }: Messages,
+  { notes, warnings, advice, hazards }: Messages,
 ): TranslationContext {
   return {
     stack,
@@ -223,6 +228,9 @@ function contextOf(
     addError: collector.addError,
     note: (at, text) => void notes.add(`${collector.asWritten(at)}: ${text}`),
     warn: (at, text) => void warnings.add(`${collector.asWritten(at)}: ${text}`),
+    advise: (at, text) => {
+      for (const messages of [warnings, advice]) messages.add(`${collector.asWritten(at)}: ${text}`);
+    },
     addHazard: hazard => void hazards.push({ ...hazard, path: collector.asWritten(hazard.path) }),
   };
 }

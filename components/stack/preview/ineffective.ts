@@ -35,33 +35,15 @@ export function passwordWarnings({ file }: Compose, before: Snapshot, after: Sna
   );
 }
 
-/**
- * Returns a warning that lists the services whose tag `latest` this deployment does not pull again.
- * @param isStackUnchanged - If true, images without a tag are listed too, because the user can only have meant to
- * update an image.
- */
-export function latestTagWarnings(
-  { file, release }: Compose,
-  before: Snapshot,
-  after: Snapshot,
-  isStackUnchanged: boolean,
-  settingPrefix: string,
-): string[] {
-  // Select the services that use `latest`, whose `image` is unchanged, and that lack `pull_policy: always`.
+/** Returns a note that lists the services whose tag is `latest`, by default too, and that lack `pull_policy: always`. */
+export function latestTagNotes({ file, release, builds }: Compose, settingPrefix: string): string[] {
   const names = Object.entries(file.services)
-    .filter(([, { image }]) =>
-      (isStackUnchanged ? /(:latest|(^|\/)[\w.-]+)$/ : /:latest$/).test(String(image)),
-    )
-    .map(([name]) => name)
-    .filter(
-      name =>
-        getOwnProperty(before.services, name)?.settings.image ===
-        getOwnProperty(after.services, name)?.settings.image,
-    )
-    .filter(name => !release[name]?.always_pull);
-  if (names.length === 0 || (before.redeploy ?? "") !== after.redeploy) return [];
+    .filter(([name]) => !getOwnProperty(builds, name) && !release[name]?.always_pull)
+    .filter(([, { image }]) => /(:latest|(^|\/)[\w.-]+)$/.test(String(image)))
+    .map(([name]) => `services.${name}`);
+  if (names.length === 0) return [];
 
   return [
-    `${names.map(name => `services.${name}`).join(", ")}: the tag \`latest\` is not pulled again. To deploy the newest image with that tag, change \`${settingPrefix}redeploy\`. To avoid this warning, use a tag with a fixed version`,
+    `${names.join(", ")}: later deployments do not pull the tag \`latest\` again. To deploy the newest image with that tag, change \`${settingPrefix}redeploy\``,
   ];
 }

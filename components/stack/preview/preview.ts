@@ -16,7 +16,7 @@ import type { Request } from "../request";
 import { VariableSources } from "../variable-sources";
 import { Changes } from "./changes";
 import { checkoutWarnings } from "./checkout";
-import { latestTagWarnings, passwordWarnings } from "./ineffective";
+import { passwordWarnings } from "./ineffective";
 import { type LiveRelease, liveRelease, type Planner, startPlanner } from "./live";
 import { reportPlannedMessages } from "./planned-messages";
 import { baselineOf } from "./snapshot";
@@ -120,8 +120,6 @@ async function logReleaseChanges(
   // A rollback "holds" while deployments keep the restored version. The baseline is the last successful deployment.
   const rollback = live && hasHold(live) ? live : undefined;
   const baseline = baselineOf(history);
-  if (redacted && baseline && after)
-    latestTagWarnings(redacted, baseline.before, after, isStackUnchanged, settingPrefix).forEach(warn);
   if (isStackUnchanged) {
     if (rollback) warn(`${name} stays ${describeHold(name, rollback)}`);
     return;

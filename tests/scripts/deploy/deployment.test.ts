@@ -123,6 +123,22 @@ describe("stages", () => {
     expect(stderr.match(/deploys .*/g)).toEqual(["deploys shop_c", "deploys shop_a, shop_b"]);
   });
 
+  test("advice is repeated only after a failure, or when its subject has changed", async () => {
+    const host = swarmWith();
+    const isWarned = async (V: number, other?: string, command = "runs") => {
+      const a = service(V, { command, depends_on: other ? [other] : [] });
+      const services = { a, b: service(1, { depends_on: ["a"] }), c: service(1, { depends_on: ["a"] }) };
+      return (await deploy(host, { services })).stderr.includes("form a cycle");
+    };
+
+    expect(await isWarned(1, "b", "fails")).toBe(true);
+    expect(await isWarned(2, "b")).toBe(true);
+    expect(await isWarned(3, "b")).toBe(false);
+    expect(await isWarned(3, "c")).toBe(true);
+    expect(await isWarned(3)).toBe(false);
+    expect(await isWarned(3, "c")).toBe(true);
+  });
+
   test.each<[string, number, string, number, string[]]>([
     [
       "run before a service that changes",

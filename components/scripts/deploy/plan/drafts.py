@@ -201,7 +201,8 @@ def settings_warnings(draft: Draft, role: Role) -> Iterator[PlanWarning]:
     if spec.replicas == 0 and not spec.label(SCALE_LABEL):
         yield PlanWarning(
             f"{spec.name} stays at the 0 replicas that were set by hand. To start the service, set its"
-            " `deploy.replicas`"
+            " `deploy.replicas`",
+            is_advice=True,
         )
     if draft.lifecycle is Lifecycle.SERVER and spec.label(EXPLICIT_RESTART_LABEL):
         yield PlanWarning(

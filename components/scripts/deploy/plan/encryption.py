@@ -62,7 +62,8 @@ def check_encryption(request: Request, swarm: Swarm, facts: Facts) -> Encryption
         ):
             refusals.append(f"networks.{key}: {problem}")
         else:
-            warnings.append(PlanWarning(f"networks.{key}: {problem}"))
+            may_work = not (swarm.has_cloud_firewall and has_several_nodes)
+            warnings.append(PlanWarning(f"networks.{key}: {problem}", is_advice=may_work))
     return EncryptionCheck(refusals, warnings)
 
 

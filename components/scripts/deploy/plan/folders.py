@@ -53,7 +53,9 @@ def keep_volumes(
         PlanWarning(
             f"services.{mount['service']}.volumes: {mount['path']} stays the volume"
             f" {request.scoped(mount['key'])}, which does not get the local files."
-            f" {mount.get('advice', default_advice)}"
+            f" {mount.get('advice', default_advice)}",
+            # A mount of source code has its own advice, and needs action.
+            is_advice="advice" not in mount,
         )
         for mount in kept
     ]

@@ -178,6 +178,8 @@ class PlanWarning:
     service: str = ""
     # Whether the preview shows the warning too, because the user may want to cancel the deployment.
     is_in_preview: bool = False
+    # Whether the user may have no need to act. Such a warning is printed only when it is new.
+    is_advice: bool = False
 
 
 @dataclass(frozen=True)

@@ -38,7 +38,8 @@ def plan_dependencies(request: Request) -> tuple[Mapping[str, Needs], Sequence[P
             warnings.append(
                 PlanWarning(
                     f"the `depends_on` of {', '.join(cycle)} form a cycle, so these services start"
-                    " together. To start them in order, remove one of the dependencies"
+                    " together. To start them in order, remove one of the dependencies",
+                    is_advice=True,
                 )
             )
     return needs, warnings

@@ -153,7 +153,8 @@ def mixed_build_warnings(request: Request, file: compose.File) -> Iterator[PlanW
         if len(keys.keys() - {""}) > 1:
             yield PlanWarning(
                 f"{' and '.join(keys.values())} run different builds of {tag}. To give all services the"
-                f" newest build, change `{request.setting('redeploy')}`"
+                f" newest build, change `{request.setting('redeploy')}`",
+                is_advice=True,
             )
 
 

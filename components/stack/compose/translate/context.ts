@@ -22,6 +22,8 @@ export interface TranslationContext {
   readonly note: (at: string, text: string) => void;
   /** Adds a warning to the preview about a key that may not do what the user expects. */
   readonly warn: (at: string, text: string) => void;
+  /** Like `warn`, for a key that may be right as it is. A preview shows the warning only when it is new. */
+  readonly advise: (at: string, text: string) => void;
   /** Adds a finding that refuses the deployment, unless it already runs. */
   readonly addHazard: (hazard: Hazard) => void;
 }

@@ -174,7 +174,7 @@ export class LocalMounts {
   }
 
   private warnOnce({ absolutePath, list }: BindMount, text: string): void {
-    if (!this.warned.has(absolutePath)) this.translation.warn(list, text);
+    if (!this.warned.has(absolutePath)) this.translation.advise(list, text);
     this.warned.add(absolutePath);
   }
 
@@ -301,7 +301,7 @@ export class LocalMounts {
     if (bind.isSource) this.translation.warn(list, `${text}. ${REMOVE_SOURCE}`);
 
     for (const inner of this.innerVolumes(bind))
-      this.translation.warn(
+      this.translation.advise(
         list,
         `${displayPath} is uploaded without ${inner.path}, which is a volume. If ${service} needs that volume's files, add the mount \`${inner.path}:${inner.target}${mount.read_only ? ":ro" : ""}\``,
       );

@@ -79,7 +79,7 @@ export class Routes {
       );
 
     if (first)
-      this.translation.warn(
+      this.translation.advise(
         at,
         `Traefik ignores ${first}${more.length > 0 ? ` and ${more.length} more` : ""} here. On a swarm, Traefik reads only \`deploy.labels\`. Move the labels that production needs to \`deploy.labels\`${routes.length > 0 ? `. The routers of \`x-ports\` are ${routers.join(", ")}` : ""}`,
       );

@@ -27,14 +27,14 @@ export function warnOfHostMounts(
   name: string,
   service: Service,
   deployed: string,
-  { warn }: TranslationContext,
+  { warn, advise }: TranslationContext,
 ): void {
   const at = `services.${name}.volumes`;
   for (const { type, source = "" } of service.volumes ?? []) {
     if (type !== "bind" || !source.startsWith("/")) continue;
 
     if (DOCKER_SOCKET.test(source) && !isSwarmAware(service))
-      warn(
+      advise(
         at,
         `through ${source} the service sees only the containers of its own node, but other services may run on other nodes. If the service is a proxy, use \`x-ports\` and the ingress instead. If the service must run on every node, set \`deploy.mode: global\``,
       );
@@ -137,7 +137,7 @@ export function warnOfContradictions(
 }
 
 /** Warns about uploads, configs and secrets that others cannot read, unless the service's user ID is known. */
-export function warnOfPrivateFiles(name: string, service: Service, { warn }: TranslationContext): void {
+export function warnOfPrivateFiles(name: string, service: Service, { advise }: TranslationContext): void {
   const { user = "", configs = [], secrets = [] } = service;
   const isUserIdKnown = /^(\d+|root)(:|$)/.test(user);
   if (isUserIdKnown) return;
@@ -145,7 +145,7 @@ export function warnOfPrivateFiles(name: string, service: Service, { warn }: Tra
   // The bit 0o004 is the read permission for other users.
   const [first, ...more] = [...configs, ...secrets].filter(({ mode = 0o444 }) => (mode & 0o004) === 0);
   if (first)
-    warn(
+    advise(
       `services.${name}`,
       `${first.target ?? first.source}${more.length > 0 ? ` (and ${more.length} more)` : ""} belongs to user ${first.uid ?? 0}, and other users cannot read the file. Find the numeric ID of the application's user with \`ps\` in the container. For a bind-mounted file, set the service's \`user\` to that ID. For an entry of \`secrets\` or \`configs\`, also set the entry's \`uid\` to that ID`,
     );

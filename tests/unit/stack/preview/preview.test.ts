@@ -354,15 +354,6 @@ test("a database's changed password is a warning, and a client's is not", async 
   }
 });
 
-test("`latest` is a warning unless it is pulled", async () => {
-  compose({ web: { image: "web:latest" }, db: DB });
-  const first = await up();
-  expect((await preview(first)).warnings).toEqual([
-    expect.stringContaining("services.web: the tag `latest`"),
-  ]);
-  expect((await preview(first, { redeploy: "2" })).warnings).toEqual([]);
-});
-
 test.each([
   ["Bob", 1],
   ["Ann", 0],
