@@ -182,13 +182,12 @@ test.each([
 test("the stack's `environment` is masked, and a damaged file or an unknown service is named", () => {
   const { compose, sources } = stackWith(
     { web: MOUNTED },
-    { "app.env": "\ufffd" },
+    { "app.env": "A=\ufffd" },
     { environment: { web: { KEY: "hunter2" }, gone: { A: "1" } } },
   );
   expect(compose.hidden).toContain("hunter2");
   expect(JSON.stringify(readCompose({ ...sources, hides: true }).file)).not.toContain("hunter2");
-  expect(compose.warnings).toEqual([expect.stringContaining("is damaged")]);
-  expect(compose.hazards).toMatchObject([{ path: "environment.gone" }]);
+  expect(compose.hazards).toMatchObject([{ rule: "damaged-stored-file" }, { path: "environment.gone" }]);
 });
 
 test.each([

@@ -174,3 +174,53 @@ test.each<[string, string, object, RegExp]>([
     expect([hotfix.refusal, hotfix.warnings]).toEqual([undefined, [expect.stringMatching(message)]]);
   }
 });
+
+describe("an input that would not arrive as it was meant", () => {
+  const web = (keys: string) => `services:\n  web: { image: "shop:1", ${keys} }\n`;
+  type Input = [compose: string, storedFiles?: Record<string, string>];
+  const deploy = ([compose, storedFiles]: Input, last?: Recording) => {
+    write({ "compose.yaml": compose });
+    return deployShop({ last, args: { storedFiles } });
+  };
+
+  const WITH_ENV_FILE = web("env_file: app.env");
+  const WITH_KEY = web(`volumes: ["./key.p12:/key.p12:ro"]`);
+  describe.each<[string, Input, Input]>([
+    ["DEBUG is not set", [web("environment: [DEBUG = false]")], [web("environment: [DEBUG=false]")]],
+    [
+      'storedFiles["app.env"]: is damaged',
+      [WITH_ENV_FILE, { "app.env": "PASSWORD=s\ufffdsam" }],
+      [WITH_ENV_FILE, { "app.env": "# ge\ufffdndert\nPASSWORD=s\u00e9sam" }],
+    ],
+    [
+      'storedFiles["key.p12"]: is damaged',
+      [WITH_KEY, { "key.p12": "0\ufffd\u0001" }],
+      [WITH_KEY, { "key.p12": "MIIB" }],
+    ],
+  ])("%s", (text, faulty, corrected) => {
+    test("is refused until it is corrected", async () => {
+      const first = await deploy(corrected);
+      expect(first).toMatchObject({ warnings: [] });
+      expect(first.refusal).toBeUndefined();
+      expect((await deploy(faulty)).refusal).toContain(text);
+      expect((await deploy(faulty, first)).refusal).toContain(text);
+    });
+
+    test.each(STATES)("only warns in a restore, and after a deployment by %s", async (_, stateOf) => {
+      write({ "compose.yaml": faulty[0] });
+      const args = { storedFiles: faulty[1] };
+      const cluster = { volumeBackups: { ...VOLUME_BACKUPS, takeOver: "cluster0000000000000000001" } };
+      const restored = await deployShop({ args, cluster });
+      const hotfix = await deployShop({
+        last: stateOf(restored),
+        args: { ...args, redeploy: "2" },
+        cluster: {},
+      });
+
+      for (const { refusal, warnings } of [restored, hotfix]) {
+        expect(refusal).toBeUndefined();
+        expect(warnings).toContainEqual(expect.stringContaining(text));
+      }
+    });
+  });
+});

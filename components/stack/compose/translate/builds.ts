@@ -8,7 +8,7 @@ import { type ComposeFile, environment, values } from "../table";
 import { getOwnProperty, mapValues } from "../tree";
 import { TOO_LARGE } from "./contents";
 import type { TranslationContext } from "./context";
-import { warnOfVariableNames } from "./warnings";
+import { reportVariableNames } from "./variable-names";
 
 /** The settings for building one image. */
 export interface Build {
@@ -66,7 +66,7 @@ export function buildsOf(file: ComposeFile, translation: TranslationContext): Re
 
     if (isRemote(context))
       addError(`${at}.context`, "is a remote URL; clone the repository, and use the local folder");
-    warnOfVariableNames(`${at}.args`, build.args, translation);
+    reportVariableNames(name, "build.args", build.args, translation);
     const args = Object.entries(mapValues(build.args ?? {}, (value, key) => value ?? lookUp(key)));
     for (const [key, value = ""] of args) reportMarkers(value, `${at}.args.${key}`, addError);
 

@@ -15,7 +15,8 @@ import { translate } from "./service";
 import { withLoopbackHostEntry } from "./service-names";
 import { buildFor, reportFrozenCode, sourceMountsOf } from "./source-mounts";
 import { Uploads } from "./uploads";
-import { warnOfHostMounts, warnOfPrivateFiles, warnOfVariableNames } from "./warnings";
+import { reportVariableNames } from "./variable-names";
+import { warnOfHostMounts, warnOfPrivateFiles } from "./warnings";
 
 /** The translation of one compose file. Translating a service adds to `contents`, `uploads`, `localMounts` and `routes`. */
 export interface FileTranslation {
@@ -75,9 +76,9 @@ export function translateServices(
     checkService(name, service, file, translation);
     checkLifecycle(name, service, awaited, translation);
     warnOfHostMounts(name, service, lastDeployed, translation);
-    warnOfVariableNames(`services.${name}.environment`, service.environment, translation);
+    reportVariableNames(name, "environment", service.environment, translation);
     for (const [i, hook] of (service.pre_start ?? []).entries())
-      warnOfVariableNames(`services.${name}.pre_start[${i}].environment`, hook.environment, translation);
+      reportVariableNames(name, `pre_start[${i}].environment`, hook.environment, translation);
 
     const build = buildFor(name, file, builds);
     const sourceMounts = sourceMountsOf(service, build, translation.project);

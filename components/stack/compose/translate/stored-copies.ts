@@ -14,6 +14,7 @@ import { isInside } from "./folders";
 
 /** A shorter value may occur in another line by chance. */
 const MIN_REPEATED_LENGTH = 16;
+const REPLACEMENT_CHARACTER = "\ufffd";
 
 /**
  * Returns the advice on how to set a variable: a command for a stack in the configuration, or an argument for a stack
@@ -80,12 +81,23 @@ export function warnOfStoredFiles(
         'is stored as JSON, but a service mounts the file, and needs NAME=value lines. Store the file again with `pulumi config set --secret --raw --path`: see "Stored files" in docs/variables.md',
       );
 
-    if (stored.read(copy)?.includes("\ufffd"))
-      translation.warn(
-        stored.settingOf(copy),
-        "is damaged, because Pulumi keeps only UTF-8 text. Store the file again as UTF-8. If it is binary, store it in base64, and decode it in the container",
-      );
+    reportDamage(copy, translation);
   }
+}
+
+/** Reports a stored file in which Pulumi has replaced bytes that are not UTF-8. A comment in an env file does no harm. */
+function reportDamage(copy: string, { disk, addHazard }: TranslationContext): void {
+  const texts = disk.isEnvFile(copy) ? [...disk.storedEntries(copy).values()] : [disk.stored.read(copy)];
+  if (!texts.some(text => text?.includes(REPLACEMENT_CHARACTER))) return;
+
+  const setting = disk.stored.settingOf(copy);
+  addHazard({
+    rule: "damaged-stored-file",
+    subject: setting,
+    path: setting,
+    reason:
+      "is damaged, because Pulumi keeps only UTF-8 text. Store the file again as UTF-8. If it is binary, store it in base64, and decode it in the container",
+  });
 }
 
 /**

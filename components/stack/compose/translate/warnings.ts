@@ -1,6 +1,5 @@
 /** Warns about settings that work with Docker Compose but may not work on a swarm. */
 import { isTypoOf } from "../../../common/typos";
-import { HAS_CURLY_QUOTES, HAS_NO_BREAK_SPACE, NO_BREAK_SPACE, OPENING_CURLY_QUOTE } from "../lookalikes";
 import type { Service } from "../table";
 import { getOwnProperty, type Tree, treeOf } from "../tree";
 import type { TranslationContext } from "./context";
@@ -95,31 +94,6 @@ export function warnOfTopLevelExtensions(file: Tree, { warn }: TranslationContex
 
 const keysLike = (extension: string, tree: Tree): string[] =>
   Object.keys(tree).filter(key => key.startsWith("x-") && isTypoOf(key, extension));
-
-/**
- * Warns about each variable whose name has a space or a curly quote, as in `- DEBUG = false`.
- * @param at - The key path of the variables.
- */
-export function warnOfVariableNames(
-  at: string,
-  variables: Readonly<Tree> | undefined,
-  { warn }: TranslationContext,
-): void {
-  for (const name of Object.keys(variables ?? {})) {
-    const fault = faultOfName(name);
-    // The words after the first may be a secret value, as in `- PASSWORD hunter2`.
-    const [firstWord = ""] = /[\w.-]+/.exec(name) ?? [];
-    if (fault) warn(at, `the variable ${firstWord} is not set under that name, because its name ${fault}`);
-  }
-}
-
-function faultOfName(name: string): string | undefined {
-  if (OPENING_CURLY_QUOTE.test(name)) return HAS_CURLY_QUOTES;
-  if (NO_BREAK_SPACE.test(name)) return HAS_NO_BREAK_SPACE;
-  return /\s/.test(name)
-    ? 'contains a space. Write `- NAME=value` without spaces in the name or around the "=", or `NAME: value`'
-    : undefined;
-}
 
 /** Warns about each of the stack's `variables` for which a service gets another value from its `env_file`. */
 export function warnOfContradictions(

@@ -26,8 +26,9 @@ describe("the name of a variable", () => {
       "jobs.mail.environment",
       "contains a space",
     ],
-  ])("%j gives a warning without the value", (text, at, fault) => {
-    const { errors, warnings } = readText(text);
+  ])("%j is a hazard, whose message lacks the value", (text, at, fault) => {
+    const { errors, hazards } = readText(text);
+    const warnings = hazards.map(({ path, reason }) => `${path}: ${reason}`);
     expect(errors).toEqual([]);
     expect(warnings).toEqual([
       expect.stringContaining(
@@ -39,7 +40,13 @@ describe("the name of a variable", () => {
 
   test("spaces and curly quotes in a value give no warning", () => {
     const text = `${WEB}    environment: [TITLE=Corner Shop, GREETING=“Bonjour~!”, discovery.type=single]`;
-    expect(readText(text)).toMatchObject({ errors: [], warnings: [] });
+    expect(readText(text)).toMatchObject({ errors: [], warnings: [], hazards: [] });
+  });
+
+  test("a space between the words of a name may be intended", () => {
+    const { advice, hazards } = readText(`${WEB}    environment: [ConnectionStrings__Main Database=db]`);
+    expect(advice).toEqual([expect.stringContaining("contains a space")]);
+    expect(hazards).toEqual([]);
   });
 });
 
