@@ -74,5 +74,5 @@ async function tracesOn(login: Login, { name, parent }: StackContext): Promise<T
 /** Only a cluster can read the bucket, so the first deployment cannot know that backups are waiting there. */
 export function restoreAdvice({ name, cluster }: StackContext): string | undefined {
   if (!cluster?.backups.areOn) return undefined;
-  return `If you are restoring ${name} from a lost cluster's backups, it needs no edit. Run \`pulumi up\` without this stack first, and set \`volumeBackups.takeOver\` as the error says`;
+  return `If you are restoring ${name} from a lost cluster's backups, it needs no edit. Set \`volumeBackups.takeOver\` to any text, and run \`pulumi up\` again. The next error then names the right value`;
 }
