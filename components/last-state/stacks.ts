@@ -15,6 +15,8 @@ export interface Deployment {
   readonly origin?: Origin;
   /** The IDs of the hazards that run: see stack/hazards.ts. Versions up to 0.12.0 record none. */
   readonly hazards?: readonly string[];
+  /** The `hazards` of the successful deployment before this one, to which a `rollback` returns. */
+  readonly earlier_hazards?: readonly string[];
   /** See stack/lost-env-files.ts. Versions up to 0.12.0 record none. */
   readonly env_sources?: readonly EnvSource[];
   /** The values of env files and of secret variables. */

@@ -79,7 +79,7 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
 /** Returns the snapshot that a preview compares with the last deployment. Both snapshots are read from JSON. */
 function plannedSnapshot({ real }: Plan, { settings }: Request): pulumi.Output<Snapshot> {
   const { redeploy, prune } = settings;
-  const { file, contents, origin, hazardIds, envSources } = real;
+  const { file, contents, origin, hazardRecord, envSources } = real;
   return pulumi
     .jsonStringify({
       compose: file,
@@ -87,7 +87,8 @@ function plannedSnapshot({ real }: Plan, { settings }: Request): pulumi.Output<S
       redeploy,
       prune,
       origin,
-      hazards: hazardIds,
+      hazards: hazardRecord.hazards,
+      earlier_hazards: hazardRecord.earlier_hazards,
       env_sources: envSources,
     })
     .apply(json => snapshotOf(JSON.parse(json) as Deployment));

@@ -34,8 +34,6 @@ export interface DeployedBefore {
   /** Returns whether a key such as `volumes` or `deploy.labels` had its present value. */
   hasSameSetting(key: string): boolean;
   hasSameVariable(name: string): boolean;
-  /** Returns whether the deployment had a service, which may be another one than the hazard's. */
-  hasService(name: string): boolean;
 }
 
 /** Returns each message once. Several services may share a hazard. */

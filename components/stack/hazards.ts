@@ -6,28 +6,33 @@
  */
 import { raise } from "../common/errors";
 import { log } from "../common/log";
+import { hasHold } from "../common/rollback";
 import type { ServiceSnapshot, Snapshot, StackHistory } from "../last-state/stacks";
 import type { Compose } from "./compose/compose";
 import { getOwnProperty, treeOf } from "./compose/tree";
 import type { StackContext } from "./context";
 import { type Hazard, messagesOf, warningsOf } from "./hazard";
+import { liveRelease } from "./preview/live";
 import { baselineOf, hasNeverBegun, snapshotOf } from "./preview/snapshot";
 import { isRestored, restoreAdvice } from "./restored";
 
 const idOf = ({ rule, service = "", subject }: Hazard): string => `${rule} ${service} ${subject}`;
 
+/** What a deployment records about hazards. */
+export type HazardRecord = Pick<Snapshot, "hazards" | "earlier_hazards">;
+
 /**
  * Logs a warning for each hazard that already runs, or that returns with a restored stack.
- * @returns The IDs that the deployment records.
  * @throws InvalidArgsError that lists the other hazards.
  */
 export async function refuseNewHazards(
   context: StackContext,
   compose: Compose,
   hazards: readonly Hazard[],
-): Promise<string[]> {
+): Promise<HazardRecord> {
   const history = await context.history;
-  const added = hazards.filter(hazard => !hazard.isAllowed && !alreadyRuns(hazard, compose, history));
+  const notDeployed = hazards.filter(hazard => !hazard.isAllowed && !alreadyRuns(hazard, compose, history));
+  const added = await withoutRolledBack(notDeployed, context);
 
   if (added.length > 0 && !(await isRestored(context, compose))) {
     const errors = messagesOf(added);
@@ -35,7 +40,21 @@ export async function refuseNewHazards(
   }
 
   for (const warning of warningsOf(hazards)) void log.warn(warning, context.parent);
-  return [...new Set(hazards.map(idOf))].sort();
+  return {
+    hazards: [...new Set(hazards.map(idOf))].sort(),
+    earlier_hazards: baselineOf(history)?.before.hazards,
+  };
+}
+
+/** Leaves out the hazards that a `rollback` has brought back, so that the user can revert the faulty commit. */
+async function withoutRolledBack(hazards: Hazard[], { name, history }: StackContext): Promise<Hazard[]> {
+  const last = await history;
+  const earlier = baselineOf(last)?.before.earlier_hazards;
+  const neverRan = hazards.filter(hazard => earlier && !earlier.includes(idOf(hazard)));
+  if (neverRan.length === hazards.length) return hazards;
+
+  const live = await liveRelease(name, last.login, Promise.resolve());
+  return live && hasHold(live) ? neverRan : hazards;
 }
 
 function alreadyRuns(hazard: Hazard, compose: Compose, history: StackHistory): boolean {
@@ -64,7 +83,6 @@ function ranUnrecorded(
     hasSameSetting: name =>
       getOwnProperty(former?.settings, name) === getOwnProperty(present?.settings, name),
     hasSameVariable: name => variableOf(former, name) === variableOf(present, name),
-    hasService: name => Object.hasOwn(before.services, name),
   });
 }
 

@@ -20,7 +20,7 @@ import type { StackContext } from "./context";
 import { editedEnvFileNotes } from "./edited-env-files";
 import { describeFolders } from "./folders";
 import { warningsOf } from "./hazard";
-import { refuseNewHazards } from "./hazards";
+import { type HazardRecord, refuseNewHazards } from "./hazards";
 import { envSourcesOf, lostEnvFileErrors } from "./lost-env-files";
 import { closedPortWarnings, reservedPortErrors } from "./ports";
 import { latestTagNotes } from "./preview/ineffective";
@@ -34,7 +34,7 @@ interface RealStack extends Compose {
   /** The hash of the sources of each image that is built for the stack. */
   readonly imageSources: Record<string, string>;
   readonly origin: Origin;
-  readonly hazardIds: string[];
+  readonly hazardRecord: HazardRecord;
   /** The warnings about sample signing keys, which `status` repeats. */
   readonly sampleKeys: string[];
   readonly envSources: EnvSource[];
@@ -139,7 +139,7 @@ export function planOf(context: StackContext): Plan {
     };
     const named = building && nameImages(real, building);
 
-    const hazardIds = await refuseNewHazards(context, real, [
+    const hazardRecord = await refuseNewHazards(context, real, [
       ...real.hazards,
       ...context.argumentHazards,
       ...keys,
@@ -176,7 +176,7 @@ export function planOf(context: StackContext): Plan {
     );
     const sampleKeys = warningsOf(keys);
     return {
-      real: { ...real, hidden, plain, imageSources, origin, hazardIds, sampleKeys, envSources },
+      real: { ...real, hidden, plain, imageSources, origin, hazardRecord, sampleKeys, envSources },
       redacted,
       masked,
     };

@@ -84,7 +84,7 @@ function registriesOf({ args, errorPrefix }: StackContext): pulumi.Output<object
 
 /** Returns the values that tell the script how to apply a change and how to record it. */
 function detailsOf(context: StackContext, { real, redacted }: Plan): object {
-  const { release, plain, imageSources, origin, hazardIds } = real;
+  const { release, plain, imageSources, origin, hazardRecord } = real;
   return {
     release,
     plain,
@@ -92,7 +92,8 @@ function detailsOf(context: StackContext, { real, redacted }: Plan): object {
     sources: imageSources,
     // Not a trigger either: a commit that changes no input deploys nothing.
     origin,
-    hazards: hazardIds,
+    hazards: hazardRecord.hazards,
+    earlier_hazards: hazardRecord.earlier_hazards,
     env_sources: real.envSources,
     // Without an ingress, these ports and the manager's address make up the stack's URLs.
     http_ranges: pulumi.output(context.openPorts).apply(open => httpRanges(open ?? ALL_PORTS)),

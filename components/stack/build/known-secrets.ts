@@ -111,7 +111,7 @@ export function copiedSecretHazards(
     subject: `${place} ${variable}`,
     path: services.map(service => `services.${service}.build`).join(", "),
     reason: reason.filter(Boolean).join(". "),
-    wasIn: deployed => services.some(service => deployed.hasService(service)),
+    wasIn: deployed => services.some(service => deployed.services.includes(service)),
   }));
 }
 
@@ -134,7 +134,7 @@ export function secretArgumentHazards({ builds, envEntries }: Compose, redacted:
         subject: key,
         path: `services.${service}.build.args.${key}`,
         reason: `contains the value of ${variable}, which ${IN_HISTORY}. Pass the value with \`build.secrets\`. If the value is not secret, write it into the compose file`,
-        wasIn: deployed => users.some(user => deployed.hasService(user)),
+        wasIn: deployed => users.some(user => deployed.services.includes(user)),
       };
     }),
   );

@@ -11,15 +11,15 @@ import type { Attempts, Deployment, ServiceSnapshot, Snapshot, StackHistory } fr
 import { isEnvFile, parseEnvFile } from "../compose/load/env-file";
 import { getOwnProperty, isTree, listOf, mapValues, type Tree, treeOf } from "../compose/tree";
 
-const EMPTY_SNAPSHOT: Snapshot = { services: {}, hazards: [], env_sources: [] };
+const EMPTY_SNAPSHOT: Snapshot = { services: {}, hazards: [], earlier_hazards: [], env_sources: [] };
 
 /** Reduces a deployment to what a preview compares. The values of its services are replaced by hashes. */
 export function snapshotOf(deployment: Deployment): Snapshot {
-  const { compose, redeploy, prune, origin, hazards, env_sources } = deployment;
+  const { compose, redeploy, prune, origin, hazards, earlier_hazards, env_sources } = deployment;
   const services = mapValues(treeOf(treeOf(compose).services), service =>
     serviceSnapshot(treeOf(service), deployment),
   );
-  return { services, redeploy, prune, origin, hazards, env_sources };
+  return { services, redeploy, prune, origin, hazards, earlier_hazards, env_sources };
 }
 
 /**

@@ -96,7 +96,7 @@ export function unrecorded(run: Recording): Recording {
   const strip = (stdin: string) =>
     JSON.stringify(
       JSON.parse(stdin, (key, value: unknown) =>
-        ["hazards", "accepted", "env_sources"].includes(key) ? undefined : value,
+        ["hazards", "earlier_hazards", "accepted", "env_sources"].includes(key) ? undefined : value,
       ),
     );
   const state = Object.entries(run.state).map(([urn, { outputs }]) =>

@@ -53,9 +53,10 @@ async function deployedByOldVersion(options: RunOptions = {}) {
 }
 
 /** Makes the manager answer that it has these services and these labels on its node. */
-function swarmHas(services: string[], labels: object) {
+function swarmHas(services: string[], labels: object, releases: object[] = []) {
+  const records = releases.map(label => ["shop", JSON.stringify(label)]);
   jest.spyOn(mocked, "hasEngine").mockReturnValue(true);
-  const response = () => Promise.resolve({ services, nodes: [null, labels], records: [], warnings: [] });
+  const response = () => Promise.resolve({ services, nodes: [null, labels], records, warnings: [] });
   const program = { response, stdin: { end: jest.fn() }, close: jest.fn() };
   jest.spyOn(ssh, "RemoteProgram").mockImplementation(() => program as unknown as ssh.RemoteProgram);
 }
@@ -110,6 +111,23 @@ test("a hazard that runs only warns, in hotfixes, after failures, and until a fi
 test("a hazard that ran before a failed deployment by 0.12.0 only warns", async () => {
   const last = await deployedByOldVersion();
   await expectWarning({ last: failed(unrecorded(await up({ last }))) });
+});
+
+test("a hazard that a `rollback` has brought back only warns, so that its fix can be reverted", async () => {
+  const old = await deployedByOldVersion();
+  const recorded = await up({ last: old });
+  release(SAFE);
+  const fixes = [await up({ last: old }), await up({ last: recorded })];
+  const laterRelease = await up({ last: fixes[1] });
+
+  release(UNSAFE);
+  for (const last of fixes) {
+    swarmHas([], {}, [{ number: 2 }]);
+    await expectRefusal({ last, preview: true });
+    swarmHas([], {}, [{ number: 3, restores: 1, deployed: 2 }]);
+    await expectWarning({ last, preview: true });
+  }
+  await expectRefusal({ last: laterRelease, preview: true });
 });
 
 test("a hazard that runs does not excuse another service", async () => {

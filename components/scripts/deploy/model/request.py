@@ -122,6 +122,7 @@ class Request:
     setting_prefix: str = ""
     # The script ignores the hazards. The next `pulumi up` reads them from Pulumi's state.
     hazards: Sequence[str] = ()
+    earlier_hazards: Sequence[str] = ()
     # The env files that the stack was read from. They too are only for the next `pulumi up`.
     env_sources: Sequence[Mapping[str, object]] = ()
     # The checkout and the person that this deployment comes from.
