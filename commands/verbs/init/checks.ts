@@ -21,6 +21,7 @@ import { mayBePublic } from "../../values/secrecy";
 import type { Draft } from "./draft/draft";
 import { displayPath } from "./local-files";
 import { refuse } from "./questions";
+import { copiedFilesOf } from "./review/copied-secrets";
 import { adviceToCopyIntoImage, undeployableCodeMounts, willContainProject } from "./review/mounts";
 
 /**
@@ -136,6 +137,23 @@ function buildErrors({ view, sources, variables }: Draft): ValidationError[] {
   ).errors;
 }
 
+/** Returns the losses and leaks for which a first deployment would refuse a draft. */
+function describeHazards(draft: Draft): string[] {
+  const { compose, sources } = draft.values;
+  return warningsOf([
+    ...compose.hazards,
+    ...copiedFilesOf(draft).flatMap(({ hazards }) => hazards),
+    ...secretArgumentHazards(compose, readCompose({ ...sources, hides: true })),
+  ]);
+}
+
+/** @throws CommandFailed if the first deployment would refuse the draft, because it loses or leaks something. */
+export function requireNoHazards(draft: Draft): void {
+  const lines = describeHazards(draft).map(text => `\n  - ${text}`);
+  if (lines.length > 0)
+    refuse(`a deployment would be refused. Fix the following, and try again:${lines.join("")}`);
+}
+
 /**
  * Returns the warnings that `pulumi preview` would print for the planned stack: about its compose files,
  * mounted folders, closed ports and builds.
@@ -155,11 +173,8 @@ export function previewWarnings(draft: Draft, open: readonly string[]): string[]
     ...describeFolders(draft.application.name, { folders }, []).warnings,
     ...closedPortWarnings(compose, { toAll: [...open], toSome: [] }),
   ];
-  const { hazards } = checkBuilds({ ...compose, folders }, compose.builds, "", warning =>
-    warnings.push(warning),
-  );
-  const inArguments = secretArgumentHazards(compose, readCompose({ ...draft.values.sources, hides: true }));
-  warnings.push(...warningsOf([...compose.hazards, ...hazards, ...inArguments]));
+  checkBuilds({ ...compose, folders }, compose.builds, "", warning => warnings.push(warning));
+  warnings.push(...describeHazards(draft));
 
   // The configuration names stored files relative to the project.
   const withRelativePath = (text: string, file: string) =>

@@ -17,6 +17,7 @@ export const COMPOSE_FOLDER = /^(\.?docker|compose|deploy\w*|infra\w*|ops|prod(u
 export const DEPENDENCY_FOLDER =
   /(^|\/)(node_modules|vendor|\.?venv|\.?bundle|\.next|\.nuxt|__pycache__|_build|deps|target|dist)\/?$/;
 export const DATA_FOLDER = /^\.?(uploads?|media|mediafiles|storage|instance|data|attachments)$/;
+export const DISPOSABLE_FOLDER = word("caches?|logs?|te?mp");
 export const ASSET_FOLDER = /\/(public|dist|build|assets|static\w*)\/?$/;
 /** The env files that libraries load in production. A later one outranks an earlier one. */
 export const LOADED_FILES = [".env", ".env.prod", ".env.production", ".env.local", ".env.production.local"];

@@ -14,7 +14,7 @@ import { checkMachine } from "../doctor/machine";
 import { type Answers, configOf, promptForAnswers } from "./answers";
 import { parseStackName } from "./backend";
 import { excludeFromBuilds } from "./build-contexts";
-import { previewWarnings, requireValid } from "./checks";
+import { previewWarnings, requireNoHazards, requireValid } from "./checks";
 import type { Draft } from "./draft/draft";
 import { OVERRIDE_FILE } from "./draft/override";
 import { verify } from "./draft/verify";
@@ -37,6 +37,9 @@ export async function init(flags: Flags): Promise<void> {
     const { draft } = answers;
     await questions.retry(() => verify(draft));
     await questions.check(() => requireValid(draft.with()));
+    // A user who has declined a change has chosen its consequences, which the last warnings describe.
+    if (!answers.open.some(({ changes }) => changes))
+      await questions.check(() => requireNoHazards(draft.with()));
 
     const project = projectOf(path.resolve(flags.dir), answers);
     await questions.retry(() => createProject(project, () => editRepository(project.dir, draft)));

@@ -1,11 +1,14 @@
-/** Finds the databases, queues and caches that write their files outside a volume. */
+/** Finds the databases, queues, caches and images that write their files outside a named volume. */
+import * as path from "node:path";
+
+import { isNamedLikeData } from "../../../../components/stack/compose/translate/folder-kinds";
 import { isInside } from "../../../../components/stack/compose/translate/folders";
 import type { Draft } from "../draft/draft";
 import { settingsOf } from "../draft/settings";
 import type { Change, Suggestion } from "../draft/suggestion";
 import { contentsOf, namesHost, type ServiceView } from "../draft/view";
 import { volumeKeys } from "../draft/volume-keys";
-import { CACHE, NOT_ONLY_CACHE, QUEUE_WORKER } from "../guesses";
+import { CACHE, DISPOSABLE_FOLDER, NOT_ONLY_CACHE, QUEUE_WORKER } from "../guesses";
 import { isDataStore } from "../site/fronts";
 import { startScriptOf } from "./commands";
 
@@ -49,6 +52,25 @@ export function* dataStoreFiles(draft: Draft): Generator<Suggestion> {
     if (isOnlyCache(service, draft)) yield suggestIgnoring(service, folder);
     else if (hasOneTask(service))
       yield suggestVolume(service, folder, keys.get(`${service.name}-data`) ?? "");
+  }
+}
+
+/** Suggests a named volume for each `VOLUME` of a Dockerfile that is named like data, and has no files of the repository. */
+export function* imageVolumes({ view }: Draft): Generator<Suggestion> {
+  const taken = Object.keys(view.compose.file.volumes);
+  for (const service of view.services.filter(other => other.keys[0] !== "jobs" && hasOneTask(other))) {
+    const { volumes = [], copies = [] } = service.stage ?? {};
+    for (const folder of new Set(volumes.map(volume => path.posix.resolve("/", volume)))) {
+      const isData = isNamedLikeData("", folder) && !DISPOSABLE_FOLDER.test(folder);
+      if (!isData || isDecided(folder, service) || copies.some(({ to }) => isInside(to, folder))) continue;
+
+      const [source = ""] = volumeKeys([`${service.name}${folder}`], taken).values();
+      taken.push(source);
+      yield {
+        ...suggestVolume(service, folder, source),
+        what: `has no volume at ${folder}, so those files are lost at each release`,
+      };
+    }
   }
 }
 

@@ -6,7 +6,8 @@ import { tryToApply } from "../draft/verify";
 import { isYes, itemsOf, type Questions, refuse, say, warn } from "../questions";
 import { developmentBuilds } from "./builds";
 import { dataDeletionWarnings, developmentCommands, developmentMode, suggestImagePorts } from "./commands";
-import { dataStoreFiles } from "./data-stores";
+import { copiedSecrets } from "./copied-secrets";
+import { dataStoreFiles, imageVolumes } from "./data-stores";
 import { missingEnvFiles, uncommittedEnvFiles } from "./env-files";
 import { missingCodeWarnings, sourceMounts, staleAssetWarnings } from "./mounts";
 import { suggestNewPasswords } from "./passwords";
@@ -30,7 +31,9 @@ const FINDERS: readonly ((draft: Draft) => Iterable<Suggestion>)[] = [
   privatePorts,
   sourceMounts,
   dataStoreFiles,
+  imageVolumes,
   uncommittedEnvFiles,
+  copiedSecrets,
   switches,
   suggestNewPasswords,
   signingKeys,

@@ -346,7 +346,7 @@ describe("builds", () => {
       "build.env": "DATABASE_URL=postgres://mock:mock@db\n",
     };
     if (isCommitted) commit(files);
-    await interview(files);
+    await interview(files, isCommitted ? {} : { "Your answers": ["skip"] });
 
     expect(programs.read(".dockerignore")).not.toContain("build.env");
     expect(printed).not.toContain("Add these lines");

@@ -1,4 +1,6 @@
 /** Neither Git's history nor an env file reaches an image or a folder that a web server publishes. */
+import { existsSync } from "node:fs";
+
 import type { Contents } from "../../../unit/helpers/compose/folder";
 import { built, commit, interview, printed, programs } from "../../helpers/init";
 
@@ -36,6 +38,13 @@ describe(".git", () => {
   });
 });
 
+test("the file of a secret is ignored", async () => {
+  const compose = `${built("secrets: [token]")}secrets: { token: { file: keys/token.txt } }`;
+  await interview({ "compose.yaml": compose, "keys/token.txt": "made-up-4f9a2c71d0" }, {}, { yes: true });
+  expect(ignored()).toContain("keys/token.txt");
+  expect(printed).not.toContain("warning");
+});
+
 describe("an env file", () => {
   const ENV = "MAIL_KEY=made-up-4f9a2c71d0\n";
   const SITE = `${APACHE}\n`;
@@ -59,17 +68,32 @@ describe("an env file", () => {
     expect(ignored()).toEqual(expect.arrayContaining([".env", ".git"]));
   });
 
-  test.each([
-    ["", true],
-    ["VITE_API=https://api.example.com", false],
-  ])("with a secret and %j leaves an image whose build runs a command: %s", async (line, isIgnored) => {
-    const Dockerfile = "FROM node\nWORKDIR /app\nCOPY . .\nRUN npm run build";
-    await interview({ "compose.yaml": built(), Dockerfile, ".env": ENV + line });
-    expect([ignored().includes(".env"), printed.includes("For `docker compose up`")]).toEqual([
-      isIgnored,
-      isIgnored,
-    ]);
+  const BUILDING = {
+    "compose.yaml": built(),
+    Dockerfile: "FROM node\nWORKDIR /app\nCOPY . .\nRUN npm run build",
+  };
+
+  test("with a secret leaves an image whose build runs a command", async () => {
+    await interview({ ...BUILDING, ".env": ENV });
+    expect(ignored()).toContain(".env");
+    expect(printed).toContain("For `docker compose up`");
   });
+
+  test.each<[string, Contents]>([
+    [".env", { ".env": `${ENV}VITE_API=https://api.example.com` }],
+    ["packages/api/.env", { "packages/api/.env": ENV }],
+  ])(
+    "%s, which the build or the code may need, stops `init` until the user ignores it",
+    async (file, files) => {
+      await expect(interview({ ...BUILDING, ...files }, {}, { yes: true })).rejects.toThrow(
+        `Add the line \`${file}\``,
+      );
+      expect(existsSync("deploy")).toBe(false);
+
+      await interview({ ...BUILDING, ...files, ".dockerignore": file }, {}, { yes: true });
+      expect(printed).not.toContain("into the image");
+    },
+  );
 
   test("that only a source mount has is not mounted into the published folder", async () => {
     const files = {

@@ -53,6 +53,14 @@ test.each([
   expect(printed).not.toContain("DATA IS LOST");
 });
 
+test.each([
+  ["VOLUME /data /var/log/app /app/var", ["web-data:/data"]],
+  ["COPY app.js /data/\nVOLUME /data", []],
+])("an image with %j gets the mounts %j", async (lines, mounts) => {
+  const { containers } = await interview({ "compose.yaml": built(), Dockerfile: `FROM node\n${lines}` });
+  expect(containers.web?.mounts).toEqual(mounts);
+});
+
 test("a database whose volume is left out gets a warning", async () => {
   await interview({ "compose.yaml": built("", "db: { image: postgres },") }, { Apply: ["1"] });
   expect(printed).toContain("db: is a database without a volume, so its DATA IS LOST");
