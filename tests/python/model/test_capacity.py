@@ -1,7 +1,7 @@
 """Data goes to a node on which its services can run, whichever operation places it."""
 
 import pytest
-from helpers.cluster import GIB, Cluster, request, service
+from helpers.cluster import APPLICATION, GIB, Cluster, request, service
 
 from data.inventory import Inventory
 from data.pins import start_anew
@@ -73,7 +73,7 @@ FIRST = {"update_config": {"order": "start-first"}}
         (service(replicas=2, deploy=FIRST), ["n0", "n0"], True),
         (service(replicas=2, deploy=FIRST), ["n0", "n1"], False),
         (service(), ["n0"], False),
-        (service("rows", deploy=FIRST), ["n0"], False),
+        (service("rows", deploy=FIRST, labels=APPLICATION), ["n0"], False),
         (service(deploy=FIRST, on="n0"), ["n0"], False),
         (service(deploy=FIRST | MEMORY["deploy"]), ["n0"], False),
     ],

@@ -19,6 +19,7 @@ from model.service import Lifecycle, Service
 from model.spec import Restart, Scale, ServiceSpec
 from model.swarm import Swarm
 from model.traefik import routed_ports
+from model.volume_templates import is_template
 from shared.service_labels import (
     EXPLICIT_RESTART_LABEL,
     IMAGE_CHECK_LABEL,
@@ -215,6 +216,9 @@ def settings_warnings(draft: Draft, role: Role) -> Iterator[PlanWarning]:
 
     declared_volumes = {mount.source for mount in spec.template.mounts if mount.declaration}
     written_volumes = spec.data or (declared_volumes & spec.disposable)
+    if role is Role.DATABASE:
+        # replicas.py judges a database's other files.
+        written_volumes = frozenset(filter(is_template, spec.data)) if spec.data else written_volumes
     if spec.starts_first and written_volumes and role is not Role.APPLICATION:
         yield PlanWarning(
             f"{at} has `order: start-first`, so two tasks write to {min(written_volumes)} at once. If that"

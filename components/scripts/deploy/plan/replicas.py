@@ -1,6 +1,6 @@
 """Refuses replicas that would damage a service's data, or run without it.
 
-- Two tasks of a database write to the same files.
+- Two tasks of a database write to the same files, as replicas or during a `start-first` update.
 - Replicas that are spread over the nodes get an empty volume on each further node.
 - So does a global service on a node that its data is not on.
 
@@ -56,13 +56,20 @@ class ReplicaRules:
                 is_tolerated = breach.is_tolerated or is_restored or self.is_as_last_deployed(draft)
                 yield breach._replace(is_tolerated=is_tolerated)
 
-    def is_as_last_deployed(self, draft: Draft) -> bool:
-        """Returns whether the last successful deployment gave a service the same volumes, replicas and
-        placement. The running service may differ, because it was scaled to 0 or removed for a repair."""
+            for breach in self.overlap_breaches(draft):
+                is_known = is_restored or self.is_as_last_deployed(draft, ("update_config",))
+                # Without a new version, no two tasks overlap in this deployment.
+                if not (breach.is_tolerated and draft.has_same_version):
+                    yield breach._replace(is_tolerated=breach.is_tolerated or is_known)
+
+    def is_as_last_deployed(
+        self, draft: Draft, keys: Sequence[str] = ("mode", "replicas", "placement")
+    ) -> bool:
+        """Returns whether the last successful deployment gave a service the same volumes, and the same `keys`
+        in `deploy`. The running service may differ, because it was scaled to 0 or removed for a repair."""
         services = [file["services"].get(draft.key, {}) for file in self.decided.request.shown]
         layouts = [
-            (service.get("volumes"), *map(service.get("deploy", {}).get, ("mode", "replicas", "placement")))
-            for service in services
+            (service.get("volumes"), *map(service.get("deploy", {}).get, keys)) for service in services
         ]
         return len(layouts) == 2 and layouts[0] == layouts[1]
 
@@ -80,6 +87,21 @@ class ReplicaRules:
             " replicas can share these files, as an application shares its uploads, add the label"
             f" `{ROLE_LABEL}: application` to the service's `deploy.labels`",
             before is not None and before.replicas > 1 and before.persistent.issuperset(names),
+        )
+
+    def overlap_breaches(self, draft: Draft) -> Iterator[Breach]:
+        names = self.database_files(draft)
+        if not (draft.spec.starts_first and names):
+            return
+
+        before = draft.running.spec if draft.running else None
+        yield Breach(
+            draft,
+            f"services.{draft.key}: may be a database, and with `order: start-first` its old and its new task"
+            f" write to the same files in {', '.join(names)}, which corrupts a database. Remove"
+            " `deploy.update_config.order`. If two tasks can share these files, as an application shares its"
+            f" uploads, add the label `{ROLE_LABEL}: application` to the service's `deploy.labels`",
+            before is not None and before.starts_first and before.persistent.issuperset(names),
         )
 
     def database_files(self, draft: Draft) -> Sequence[str]:

@@ -14,11 +14,13 @@ ROUTED = {"labels": {"traefik.http.routers.web.rule": "Host(`shop.example.com`)"
 NFS = {"driver_opts": {"type": "nfs", "o": "addr=10.0.0.9", "device": ":/files"}}
 LIMITED = {"placement": {"max_replicas_per_node": 1}}
 PREFERRING = {"placement": {"preferences": [{"spread": "node.labels.zone"}]}}
+START_FIRST = {"update_config": {"order": "start-first"}}
 
 SAME_FILES = "may be a database, and its 2 replicas write to the same files in "
 EMPTY_COPIES = "spreads its replicas, and each node has its own copy of shop_rows"
 BREACHES = [
     (service("rows", replicas=2), SAME_FILES),
+    (service("rows", deploy=START_FIRST), "with `order: start-first` its old and its new task write to"),
     (service("rows", replicas=2, deploy=LIMITED), EMPTY_COPIES),
     (service("rows", replicas=2, deploy=PREFERRING, labels=APPLICATION), EMPTY_COPIES),
 ]
@@ -66,10 +68,31 @@ def test_a_second_database_server_is_refused_on_one_node(entry, volume):
         ({"db": service("rows", replicas=2, deploy=LIMITED)}, {"name": "rows-{{.Task.Slot}}"}),
         ({"db": service("rows", replicas=2, deploy={"mode": "replicated-job"})}, {}),
         ({"db": service("rows", deploy=LIMITED)}, {}),
+        ({"db": service("rows", deploy=START_FIRST, labels=APPLICATION)}, {}),
+        ({"db": service("rows", deploy={**START_FIRST, **ROUTED})}, {}),
+        ({"db": service("rows", deploy=START_FIRST, labels=DISPOSABLE)}, {}),
+        ({"db": service("rows:ro", deploy=START_FIRST), "writer": service("rows")}, {}),
+        ({"db": service(deploy=START_FIRST)}, {}),
     ],
 )
 def test_replicas_that_can_share_their_files_or_need_none_pass(services, volume):
     assert Cluster().plan(request(services, volumes={"rows": volume})).refusals == []
+
+
+@pytest.mark.parametrize("edit", [{}, {"deploy": START_FIRST, "labels": APPLICATION}])
+def test_each_advice_about_start_first_deploys_without_a_warning(edit):
+    cluster = with_data()
+    assert cluster.plan(request({"db": service("rows", image="app:2", deploy=START_FIRST)})).refusals
+    assert said(cluster.deploy(request({"db": service("rows", image="app:2", **edit)}))) == ""
+
+
+def test_start_first_with_a_templated_volume_only_warns():
+    asked = request(
+        {"db": service("rows", deploy=START_FIRST)}, volumes={"rows": {"name": "rows-{{.Task.Slot}}"}}
+    )
+    plan = Cluster().plan(asked)
+    assert plan.refusals == []
+    assert "two tasks write to rows-{{.Task.Slot}} at once" in said(plan)
 
 
 def test_a_spread_reader_is_refused_until_it_joins_the_writer():

@@ -53,7 +53,10 @@ async function warnedAndWritten(notes: Notes): Promise<Notes> {
 }
 
 export async function followedAdvice(stack: DirectStack): Promise<void> {
-  const notes = new Notes(stack, undefined, { update_config: { order: "start-first" } });
+  const notes = new Notes(stack, undefined, {
+    update_config: { order: "start-first" },
+    labels: ["digitalocean-swarm.role=application"],
+  });
   await stack.deploy(notes.next());
   await notes.write();
   notes.follow(await stack.refuses(notes.next(), WOULD_DROP));

@@ -43,7 +43,7 @@ export class Notes {
   public constructor(
     public readonly stack: DirectStack,
     private database = "/app/state/notes",
-    private readonly deploy: object = {},
+    private readonly deploy: { readonly labels?: string[]; readonly update_config?: object } = {},
   ) {}
 
   /** Returns the compose file of the next release. */
@@ -54,7 +54,7 @@ export class Notes {
       restart: "always",
       environment: { DATABASE: this.database, RELEASE: ++this.release },
       volumes: this.mounts,
-      deploy: { labels: this.labels, ...this.deploy },
+      deploy: { ...this.deploy, labels: [...this.labels, ...(this.deploy.labels ?? [])] },
       ...more,
     };
     const volumes = Object.fromEntries(this.mounts.map(mount => [mount.replace(/:.*/, ""), null]));
