@@ -31,10 +31,13 @@ export function editedEnvFileNotes(stack: string, merged: Merged): string[] {
     if (notedFiles().has(file) || !disk.stored.used.has(file) || !disk.isEnvFile(file) || !isFile(file))
       return [];
     if (!differsFromCopy(file, merged) || isFromGit(file)) return [];
-    if (statSync(file).mtimeMs <= copyChangeTime(configFile, stack, key)) return [];
+    const { mtime, mtimeMs } = statSync(file);
+    if (mtimeMs <= copyChangeTime(configFile, stack, key)) return [];
 
     notedFiles().add(file);
-    return `${displayPath} was edited after its stored copy, but ${NOT_READ}. To change a value in production, run \`digitalocean-swarm env set NAME\``;
+    // With the time, a further edit gives a new note.
+    const time = mtime.toISOString().replace(/\.\d+Z/, "Z");
+    return `${displayPath} was edited at ${time}, after its stored copy, but ${NOT_READ}. To change a value in production, run \`digitalocean-swarm env set NAME\``;
   });
 }
 

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { raise } from "../common/errors";
 import { type Origin, originOf } from "../common/git";
-import { describesChanges, log } from "../common/log";
+import { log } from "../common/log";
 import { deferred, known } from "../common/run";
 import { advise } from "../last-state/advice";
 import { unreadableStateError } from "../last-state/read";
@@ -103,9 +103,8 @@ export function planOf(context: StackContext): Plan {
 
     // The user does not write the proxy's compose file.
     const latest = proxyStacks().has(context.resourceName) ? [] : latestTagNotes(redacted, settingPrefix);
-    await advise(parent, "info", [...real.notes, ...folders.notes, ...latest]);
-    if (merged && settingPrefix && describesChanges())
-      for (const note of editedEnvFileNotes(context.resourceName, merged)) void log.info(note, parent);
+    const edited = merged && settingPrefix ? editedEnvFileNotes(context.resourceName, merged) : [];
+    await advise(parent, "info", [...real.notes, ...folders.notes, ...latest, ...edited]);
 
     // A variable that repeats a sample key is the consent to that key.
     const consents = keys.filter(({ isAllowed }) => isAllowed).map(({ subject }) => subject);

@@ -9,7 +9,8 @@ import { SwarmStack } from "../../../components";
 import { configuredStacks } from "../../../components/stack/setting-names";
 import { commitAll, gitIn } from "../../checkout";
 import { save } from "../helpers/compose/folder";
-import { quiet, startRecording } from "../helpers/mocks";
+import { quiet, type Recording, startRecording } from "../helpers/mocks";
+import { after } from "../helpers/next-up";
 
 const runtime = jest.requireActual<{ getRootDirectory(): string }>("@pulumi/pulumi/runtime/settings");
 const START = process.cwd();
@@ -17,6 +18,7 @@ const REAL_ENV = process.env;
 const NOTE: unknown = expect.stringMatching(/^app\.env was edited.*production does not read/);
 const dateOf = (day: number) => new Date(Date.UTC(2020, 0, day));
 let dir = "";
+let lastUpdate: Recording | undefined;
 
 function writeOn(day: number, file: string, text: string): void {
   save(dir, { [file]: text });
@@ -35,7 +37,8 @@ function commitOn(day: number): void {
 }
 
 async function notes(preview = true): Promise<string[]> {
-  await startRecording({ preview });
+  const world = await startRecording({ preview, answers: lastUpdate && after(lastUpdate) });
+  if (!preview) lastUpdate = world;
   jest.spyOn(runtime, "getRootDirectory").mockReturnValue(path.join(dir, "deploy"));
   const info = jest.spyOn(pulumi.log, "info").mockClear().mockResolvedValue();
   for (const name of ["shop", "blog"]) {
@@ -51,6 +54,7 @@ async function notes(preview = true): Promise<string[]> {
 }
 
 beforeEach(() => {
+  lastUpdate = undefined;
   dir = realpathSync(mkdtempSync(path.join(tmpdir(), "edited-")));
   process.chdir(dir);
   process.env = { ...REAL_ENV, CI: "" };
@@ -72,10 +76,14 @@ afterEach(() => {
   rmSync(dir, { recursive: true });
 });
 
-test("the preview notes an edit once, even without Git, and the update does not repeat the note", async () => {
+test("an edit is noted until the next update, even without Git", async () => {
   rmSync(".git", { recursive: true });
   expect(await notes()).toEqual([NOTE]);
-  expect(await notes(false)).toEqual([]);
+  await notes(false);
+  expect(await notes()).toEqual([]);
+
+  writeOn(4, "app.env", "KEY=again\n");
+  expect(await notes()).toEqual([NOTE]);
 });
 
 test.each([
