@@ -67,7 +67,8 @@ export const DECLARED = {
   configs: { one: { content: "1" }, two: { content: "2", labels: { a: "1" } } },
   secrets: { one: { content: "1" }, two: { content: "2", name: "named" } },
   networks: { one: null, two: { internal: true } },
-  volumes: { one: null },
+  // Data could not be spread over the nodes, updated with `start-first`, or unmounted.
+  volumes: { one: { labels: { "digitalocean-swarm.disposable": "true" } } },
 };
 
 /** A change from one file to another. Each row has its own `ports` and subnets, as all run side by side. */
