@@ -232,8 +232,19 @@ function needsForBuild({ build, stage }: ServiceView, file: string, draft: Draft
   const compiled = [...lenientEntries(draft.textOf(file))].filter(
     ([name, value]) => value !== "" && BUILD_VARIABLE.test(name) && !(name in build.args),
   );
+  // A command such as `if [ ! -f .env ]; then ...` works without the file.
+  const testsFor = (words: readonly string[]) =>
+    words.some(
+      (word, i) =>
+        /^-[ef]$/.test(word) &&
+        words[i + 1] === path.basename(file) &&
+        /^(\[+|!|test)$/.test(words[i - 1] ?? ""),
+    );
+  const runs = stage.runs.filter(({ words }) => !testsFor(words));
+
   return (
-    isNamedInDockerfile(file, stage) || (isFile(file) && compiled.length > 0 && buildMayRead(file, stage))
+    isNamedInDockerfile(file, { ...stage, runs }) ||
+    (isFile(file) && compiled.length > 0 && buildMayRead(file, stage))
   );
 }
 

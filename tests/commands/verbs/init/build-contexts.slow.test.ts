@@ -73,11 +73,14 @@ describe("an env file", () => {
     Dockerfile: "FROM node\nWORKDIR /app\nCOPY . .\nRUN npm run build",
   };
 
-  test("with a secret leaves an image whose build runs a command", async () => {
-    await interview({ ...BUILDING, ".env": ENV });
-    expect(ignored()).toContain(".env");
-    expect(printed).toContain("For `docker compose up`");
-  });
+  test.each(["", "RUN if [ ! -f .env ]; then cp sample .env; fi"])(
+    "with a secret leaves an image whose build runs a command and %j",
+    async line => {
+      await interview({ ...BUILDING, Dockerfile: `${BUILDING.Dockerfile}\n${line}`, ".env": ENV });
+      expect(ignored()).toContain(".env");
+      expect(printed).toContain("For `docker compose up`");
+    },
+  );
 
   test.each<[string, Contents]>([
     [".env", { ".env": `${ENV}VITE_API=https://api.example.com` }],
