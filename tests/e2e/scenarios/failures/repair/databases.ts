@@ -164,7 +164,7 @@ const beyondRepair: Case = async cluster => {
   const folders = {
     app_db: "/var/lib/docker/volumes/app_db/_data",
     app_queue: "/var/lib/docker/volumes/app_queue/_data",
-    app_files: "/srv/files",
+    "/srv/files": "/srv/files",
   };
   const archives = new Map<string, Buffer>();
   for (const [volume, folder] of Object.entries(folders)) {
