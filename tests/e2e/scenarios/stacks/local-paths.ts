@@ -107,12 +107,17 @@ export const LOCAL_PATHS: readonly Scenario[] = [
 
       // This is what `docker compose up` leaves behind on a laptop.
       save(folder, { "data/db/PG_VERSION": "17" });
-      await world.unchanged(config());
-      save(folder, { "site.conf": "three" });
+      const withFiles = await world.up(config());
+      assert.deepEqual(
+        { ...withFiles.changes, same: 0 },
+        { create: 0, update: 0, replace: 0, delete: 0, same: 0 },
+      );
       assert.match(
-        (await world.up(config())).log,
+        withFiles.log,
         /warning: .*data\/db is the volume shop_data-db, which does not get the folder's local files/,
       );
+      save(folder, { "site.conf": "three" });
+      await world.up(config());
       const [last, sameDb] = await tasks();
       assert.deepEqual([last === first, sameDb], [false, db]);
       save(folder, { "compose.yaml": COMPOSE.replace("./data/db", "./rows") });
