@@ -2,7 +2,7 @@
 import * as digitalocean from "@pulumi/digitalocean";
 
 import { log } from "../common/log";
-import { type LastRecord, lastRecords } from "../last-state/ingress";
+import { type LastRecord, lastRecords, releasedRecords } from "../last-state/ingress";
 import { wildcardOf } from "../network/ingress";
 import { type Owner, resourceNameOf } from "./dns";
 import { servedHosts } from "./served-hosts";
@@ -14,14 +14,17 @@ async function ownRecords(ingress: string): Promise<LastRecord[]> {
 
 /**
  * Leaves the ingress's records to the user, after a change to `dns: elsewhere`. Pulumi then neither changes nor deletes
- * them. They stay in the program, because Pulumi takes `retainOnDelete` from its state when it removes a resource.
+ * them. They stay in the program for one update, because Pulumi takes `retainOnDelete` from its state when it removes a
+ * resource. If they stayed longer, `pulumi up --refresh` would recreate a record that the user has deleted.
  */
 export async function releaseRecords({ ingress, parent }: Owner): Promise<void> {
-  for (const { resource, zone, name, value, ttl } of await ownRecords(ingress))
+  const released = await releasedRecords(ingress);
+  const records = (await ownRecords(ingress)).filter(({ resource }) => !released.includes(resource));
+  for (const { resource, zone, name, value, ttl } of records)
     new digitalocean.DnsRecord(
       resource,
       { domain: zone, name, type: "A", value, ttl },
-      { parent, retainOnDelete: true },
+      { parent, protect: false, retainOnDelete: true, ignoreChanges: ["value", "ttl"] },
     );
 }
 

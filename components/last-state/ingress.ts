@@ -1,7 +1,7 @@
 /** Extracts facts about an ingress from the Pulumi state saved by the last update. */
 import { type LastLogin, stacksIn } from "./commands";
 import { lastStateOf } from "./components";
-import { lastState } from "./read";
+import { lastState, retainedUrns } from "./read";
 
 /** An A record in the last state. */
 export interface LastRecord {
@@ -26,6 +26,14 @@ export async function lastRecords(ingress: string): Promise<LastRecord[] | undef
       const fullName = name === "@" ? zone : `${name}.${zone}`;
       return { resource, zone, name, fullName, value, ttl };
     });
+}
+
+/** Returns the resource names of the DNS records that Pulumi would drop from its state without deleting them. */
+export async function releasedRecords(ingress: string): Promise<string[]> {
+  const state = await lastStateOf("ingress", ingress);
+  const records = state.all("DnsRecord");
+  const retained = records.length > 0 ? await retainedUrns(state) : [];
+  return records.filter(({ urn }) => retained.includes(urn)).map(({ name }) => name);
 }
 
 /** Returns whether a DNS record belongs to any resource in the last state, even a resource of the user's own. */

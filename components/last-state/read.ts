@@ -90,12 +90,18 @@ export async function lastInputs(type: string, id: string): Promise<Exported["in
  *
  * @param state - The last state, whose renamings apply to the URNs.
  */
-export async function undeletableUrns(state: LastState): Promise<string[]> {
+export const undeletableUrns = (state: LastState): Promise<string[]> =>
+  exportedUrns(state, ({ protect, retainOnDelete }) => protect === true || retainOnDelete === true);
+
+/** Like {@link undeletableUrns}, but only for the option `retainOnDelete`. */
+export const retainedUrns = (state: LastState): Promise<string[]> =>
+  exportedUrns(state, ({ retainOnDelete }) => retainOnDelete === true);
+
+async function exportedUrns(state: LastState, isWanted: (resource: Exported) => boolean): Promise<string[]> {
   if (!isStartedByCli()) return [];
   // `pendingCommands` reports why the export fails.
   const { resources = [] } = await encryptedState().catch((): ExportedState => ({}));
-  const undeletable = resources.filter(({ protect, retainOnDelete }) => protect === true || retainOnDelete);
-  return state.renameAlike(new LastState(byUrn(undeletable))).urns;
+  return state.renameAlike(new LastState(byUrn(resources.filter(isWanted)))).urns;
 }
 
 const STATE_ADVICE =

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { SwarmCluster, SwarmIngress, type SwarmIngressArgs, SwarmStack } from "../../../components";
 import { zoneOf } from "../../../components/ingress/dns";
 import * as served from "../../../components/ingress/served-hosts";
+import * as state from "../../../components/last-state/read";
 import { waitForProgram } from "../../../components/testing";
 import { CLUSTER, ONE_NODE } from "../helpers/cluster";
 import { type Recording, startRecording } from "../helpers/mocks";
@@ -108,6 +109,18 @@ test("after a change to `dns: elsewhere`, the records stay as they are, and Pulu
   expect(recordsIn(back).map(({ retainOnDelete }) => retainOnDelete)).toEqual([false, false]);
 });
 
+test("released records leave the program, so that a refresh cannot restore them", async () => {
+  const released = await up({ dns: "elsewhere" }, [], await up({}, []));
+  expect(recordsIn(released).map(({ ignoreChanges }) => ignoreChanges)).toEqual([
+    ["value", "ttl"],
+    ["value", "ttl"],
+  ]);
+
+  const retained = Object.keys(released.state).filter(urn => urn.includes(":DnsRecord::"));
+  jest.spyOn(state, "retainedUrns").mockResolvedValue(retained);
+  expect(namesIn(await up({ dns: "elsewhere" }, [], released))).toEqual([]);
+});
+
 test.each<[Args, RegExp]>([
   [{ domains: ["customer.test"] }, /domains\[0\]: .* leave this name out .* still gets a certificate/],
   [{ domains: ["customer.test"], loadBalancer: true }, /leave this name out .* `certificate` of your own/],
@@ -119,8 +132,8 @@ test.each<[Args, RegExp]>([
 describe("an existing record", () => {
   const record = (changes?: object) => ({ id: 7, name: "www", type: "A", value: ADDRESS, ...changes });
 
-  async function check(records: object[], state = {}) {
-    const answers = { getRecords: () => ({ records }), readStackResourceOutputs: () => ({ outputs: state }) };
+  async function check(records: object[], outputs = {}) {
+    const answers = { getRecords: () => ({ records }), readStackResourceOutputs: () => ({ outputs }) };
     await startRecording({ answers });
     const parent = new pulumi.ComponentResource("test:index:Parent", "parent");
     const wanted = {

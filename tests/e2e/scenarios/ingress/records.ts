@@ -49,11 +49,7 @@ export async function editsRecords(
   assert.match(log, /the DNS record \*\.example\.net is kept, because a stack serves that name/);
   assert.deepEqual(await recordsWith(world, address), served);
 
-  await world.up(edited({ domains: [], dns: "elsewhere" }), { env });
-  await world.unchanged(edited({ domains: [], dns: "elsewhere" }), { env });
-  assert.deepEqual(await recordsWith(world, address), served);
-
-  // The ingress manages its records again, and adopts a record that was created by hand.
+  // The ingress adopts a record that was created by hand.
   await ask(world, "POST", `domains/${DOMAIN}/records`, {
     type: "A",
     name: "mine",
@@ -70,4 +66,16 @@ export async function editsRecords(
   await world.up(adopting, { env });
   assert.deepEqual(await recordsWith(world, address), expected);
   await world.unchanged(adopting, { env });
+
+  // The first update marks the records as retained, and the second update drops them from the state.
+  const released = edited({ domains: [], dns: "elsewhere" });
+  await world.up(released, { env });
+  await world.up(released, { env });
+  await world.unchanged(released, { env });
+  assert.deepEqual(await recordsWith(world, address), expected);
+
+  // The ingress adopts its former records again.
+  await world.up(edited({ records: ["@", "*", "mine"] }), { env });
+  const adopted = await recordsWith(world, address);
+  assert.deepEqual({ ...adopted, ...expected }, adopted);
 }
