@@ -20,6 +20,9 @@ import { lineFor } from "./dockerignore";
 
 export const IN_HISTORY = "anybody who pulls the image could read in the image's history";
 
+/** Matches a password such as `postgres` or `myshop`, which other settings may contain by chance. */
+const WORD = /^[a-z_-]{1,20}\d{0,4}$/i;
+
 /** A file with secrets that ends up in an image. */
 export interface CopiedSecret {
   /** The path relative to the build context. */
@@ -62,9 +65,13 @@ function reachesImage(file: string, { copies, inputs, runs }: Stage): boolean {
 }
 
 /** An image that has the code reveals nothing more by having a value that the repository has too. */
-function secretVariablesIn(file: string): string[] {
+function sharedValuesOf(file: string): string[] {
   const texts = [committedTextOf(file) ?? "", ...samplesIn(path.dirname(file)).map(textOf)];
-  const shared = texts.flatMap(text => [...lenientEntries(text).values()]);
+  return texts.flatMap(text => [...lenientEntries(text).values()]);
+}
+
+function secretVariablesIn(file: string): string[] {
+  const shared = sharedValuesOf(file);
   return [...lenientEntries(textOf(file))]
     .filter(([name, value]) => isConfidential(name, value) && !shared.includes(value))
     .map(([name]) => name);
@@ -119,14 +126,24 @@ export function copiedSecretHazards(
  * Returns a hazard for each build argument that gets a secret from an env file.
  * @param redacted - The same stack with the values of env files replaced by `HIDDEN`.
  */
-export function secretArgumentHazards({ builds, envEntries }: Compose, redacted: Compose): Hazard[] {
-  const secrets = envEntries.filter(([name, value]) => isConfidential(name, value));
+export function secretArgumentHazards(
+  { builds, envEntries, envFiles }: Compose,
+  redacted: Compose,
+): Hazard[] {
+  if (Object.values(builds).every(({ args }) => Object.keys(args).length === 0)) return [];
+  const shared = envFiles.flatMap(sharedValuesOf);
+  const secrets = envEntries.filter(
+    ([name, value]) => isConfidential(name, value) && !shared.includes(value),
+  );
+  const plain = envEntries.filter(([name, value]) => !isConfidential(name, value)).map(([, value]) => value);
 
   return Object.entries(builds).flatMap(([service, { args }]) =>
     Object.entries(args).flatMap(([key, text]) => {
-      const isFromEnvFile = getOwnProperty(redacted.builds[service]?.args, key)?.includes(HIDDEN);
-      const [variable] = secrets.find(([, value]) => text.includes(value)) ?? [];
-      if (!isFromEnvFile || variable === undefined || PUBLIC_NAME.test(key)) return [];
+      const written = getOwnProperty(redacted.builds[service]?.args, key) ?? "";
+      const otherParts = [written, ...plain.filter(value => text.includes(value))];
+      const isByChance = (value: string) => WORD.test(value) && otherParts.some(part => part.includes(value));
+      const [variable] = secrets.find(([, value]) => text.includes(value) && !isByChance(value)) ?? [];
+      if (!written.includes(HIDDEN) || variable === undefined || PUBLIC_NAME.test(key)) return [];
 
       const users = Object.keys(builds).filter(other => builds[other]?.args[key] === text);
       return {

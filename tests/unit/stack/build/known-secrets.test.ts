@@ -88,6 +88,28 @@ test.each<[string, Contents]>([
   expect({ refusal, built, warnings }).toEqual({ refusal: undefined, built: ["web"], warnings: [] });
 });
 
+test.each<[string, string, Contents?]>([
+  ["POSTGRES_PASSWORD=postgres\nA=postgresql", "${A}"],
+  ["POSTGRES_PASSWORD=postgres\nA=postgres", "${A}"],
+  ["DB_PASSWORD=myshop\nA=https://myshop.com", "${A}/api"],
+  ["DB_PASSWORD=myshop\nA=eu", "https://myshop.com/${A}"],
+  [`KEY=${TOKEN}`, "${KEY}", { ".env.example": `KEY=${TOKEN}` }],
+  [`KEY=${TOKEN}`, "${KEY}", { ".gitignore": "" }],
+])("with %j, the argument %s reveals nothing (%#)", async (...[text, value, files]) => {
+  const build = withBuild(`args: { ARG: "${value}" }`);
+  const { refusal, built } = await up({ ...build, ".env": text, ".dockerignore": ".env", ...files });
+  expect({ refusal, built }).toEqual({ refusal: undefined, built: ["web"] });
+});
+
+test.each([
+  ["DB_PASSWORD=myshop\nA=https://myshop.com", "${DB_PASSWORD}"],
+  [`KEY=${TOKEN}\nA=Bearer ${TOKEN}`, "${A}"],
+])("with %j, the argument %s reveals a secret", async (text, value) => {
+  const build = withBuild(`args: { ARG: "${value}" }`);
+  const { refusal } = await up({ ...build, ".env": text, ".dockerignore": ".env" });
+  expect(refusal).toContain("args.ARG: contains");
+});
+
 test.each<[string, Contents]>([
   ["has no secret", { ".env": "REGION=eu\nAUTH_ENABLED=true" }],
   ["has only its sample's values", { ".env.example": PROJECT[".env"] }],
