@@ -37,19 +37,13 @@ export function sampleKeyHazards(
   if (keys.length === 0) return [];
 
   const texts = publicTextsOf(sources, compose, merged);
-  // A user who gives the stack a value as a secret has chosen that value.
-  const chosen = [
-    ...(sources.secrets ?? []),
-    ...Object.values(sources.environment ?? {}).flatMap(Object.values<string>),
-  ];
-
   return keys.flatMap(key => {
     const { name, value } = key;
     const [file] = [...texts].find(([, text]) => text.includes(value)) ?? [];
     if (!isKnownToOthers(value, file && texts.get(file))) return [];
 
     const services = exposedAmong(key.services, compose, merged, open);
-    const isAllowed = chosen.includes(value);
+    const isAllowed = isChosen(key, sources);
     const origin = file ? `is in ${path.relative(folderOf(sources.files), file)}` : "is a sample";
     const consent = `. To keep this key, also give it to the stack as the secret \`${sources.settingPrefix ?? ""}variables.${name}\``;
     const reason = `the value of ${name} ${origin}, so others can forge logins. ${howToReplace(key, sources, compose)}, which logs all users out${isAllowed ? "" : consent}`;
@@ -61,9 +55,19 @@ export function sampleKeyHazards(
       path: services.map(other => `services.${other}`).join(", "),
       reason,
       isAllowed,
-      wasIn: deployed => deployed.hasSameVariable(name),
+      wasIn: deployed => {
+        const wasInternal = deployed.definition && !isPublic(deployed.definition, open);
+        const isOpened = wasInternal && isPublic(treeOf(compose.file.services[service]), open);
+        return deployed.hasSameVariable(name) && !isOpened;
+      },
     }));
   });
+}
+
+/** A user who gives the stack a key under its own name has chosen that key. */
+function isChosen({ name, value }: Key, { variables, secrets = [], environment = {} }: Sources): boolean {
+  const given = [...(secrets.includes(value) ? [variables] : []), ...Object.values(environment)];
+  return given.some(values => getOwnProperty(values, name) === value);
 }
 
 function howToReplace({ name, value, services }: Key, { settingPrefix }: Sources, { file }: Compose): string {

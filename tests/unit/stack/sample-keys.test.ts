@@ -138,6 +138,22 @@ test("a key that 0.12.0 has deployed gets one line, but a new public service may
   for (const last of [old, hotfix]) expect((await deployShop({ last })).refusal).toContain("services.admin");
 });
 
+test("another setting with the same value is no consent", async () => {
+  write({ web: WEB });
+  for (const args of [
+    { variables: { DB_PASSWORD: pulumi.secret(KEY) } },
+    { environment: { web: { DB_PASSWORD: KEY } } },
+  ])
+    expect((await deployShop({ args })).refusal).toContain("forge logins");
+});
+
+test("a key that 0.12.0 has kept internal may not become public", async () => {
+  write({ admin: WITH_DEFAULT });
+  const last = unrecorded(await deployShop());
+  write({ admin: WEB });
+  expect((await deployShop({ last })).refusal).toContain("forge logins");
+});
+
 test("a service that loses its own key is refused", async () => {
   write({ web: WEB });
   const recorded = await deployShop({ args: secret(RANDOM) });
