@@ -1,11 +1,11 @@
 /** Keeps the new project's folder, `.git`, the compose files, and local files that production must not get, out of the application's images. */
-import { appendFileSync, existsSync, readFileSync } from "node:fs";
+import { appendFileSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 
 import { ignoreFileOf, isIgnored } from "../../../components/stack/build/context";
 import { destinationsOf, isNamedInDockerfile, type Stage } from "../../../components/stack/build/dockerfile";
 import { lineFor } from "../../../components/stack/build/dockerignore";
-import { isInside } from "../../../components/stack/compose/translate/folders";
+import { isInside, unlessUnreadable } from "../../../components/stack/compose/translate/folders";
 import type { Draft } from "./draft/draft";
 import { namesOf } from "./draft/suggestion";
 import { textOf } from "./local-files";
@@ -16,11 +16,15 @@ import { isPublished } from "./site/web-roots";
 const READS_HISTORY =
   /\bgit (-\S+ (\S+ )?)*(describe|rev-parse|rev-list|log|show|tag|branch|status|ls-files|submodule|lfs pull|archive)\b|setuptools.scm|hatch-vcs|versioneer|versioningit|dynamic-versioning/;
 /** The files in which a build may run Git, each with the commands that read the file. */
-const BUILD_FILES = Object.entries({
-  Makefile: /\bmake\b/,
-  "pyproject.toml": /\b(pip3?|uv|poetry|hatch)\b/,
-  "setup.py": /\b(pip3?|setup\.py)\b/,
-});
+const BUILD_FILES: readonly (readonly [file: RegExp, command: RegExp])[] = [
+  [/^Makefile$/, /\bmake\b/],
+  [/^pyproject\.toml$/, /\b(pip3?|uv|poetry|hatch)\b/],
+  [/^setup\.py$/, /\b(pip3?|setup\.py)\b/],
+  [/\.gemspec$/, /\b(bundle|gem build)\b/],
+];
+const PACKAGE_MANAGER = /\b(npm|yarn|pnpm|bun)\b/;
+/** Matches an entry of package.json whose value is a string, such as a script. */
+const PACKAGE_ENTRY = /"([^"]+)"\s*:\s*"((?:[^"\\]|\\.)*)"/g;
 
 /** A local file or folder that no image should contain. */
 interface Exclusion {
@@ -85,10 +89,27 @@ function readsHistory(gitFolder: string, stage: Stage): boolean {
     .filter(({ copies }) => copies.some(({ from }) => isInside(gitFolder, from)))
     .map(({ words }) => words.join(" "))
     .join("\n");
-  const buildFiles = BUILD_FILES.filter(([, command]) => command.test(commands)).map(([name]) =>
-    textOf(path.join(path.dirname(gitFolder), name)),
+  const folder = path.dirname(gitFolder);
+  const buildFiles = (unlessUnreadable(() => readdirSync(folder)) ?? [])
+    .filter(name => BUILD_FILES.some(([file, command]) => file.test(name) && command.test(commands)))
+    .map(name => textOf(path.join(folder, name)));
+  return [commands, ...buildFiles, ...packageScripts(commands, folder)].some(text =>
+    READS_HISTORY.test(text),
   );
-  return [commands, ...buildFiles].some(text => READS_HISTORY.test(text));
+}
+
+/** Returns the scripts in package.json that a build runs. A script for releases often runs Git, but not in a build. */
+function packageScripts(commands: string, folder: string): string[] {
+  if (!PACKAGE_MANAGER.test(commands)) return [];
+  const entries = [...textOf(path.join(folder, "package.json")).matchAll(PACKAGE_ENTRY)];
+
+  // A set's loop also visits the scripts that it adds.
+  const scripts = new Set([`${commands} install prepare`]);
+  for (const caller of scripts) {
+    const called = caller.split(/[^\w:.-]+/).flatMap(word => [word, `pre${word}`, `post${word}`]);
+    for (const [, name = "", script = ""] of entries) if (called.includes(name)) scripts.add(script);
+  }
+  return [...scripts];
 }
 
 /** Returns the context of each build, by the path of that build's `.dockerignore`. */

@@ -14,6 +14,9 @@ describe(".git", () => {
     ["COPY .git/HEAD .", {}, false],
     ["RUN make", { Makefile: "VERSION = $(shell git rev-parse HEAD)" }, false],
     ["RUN npm ci", { Makefile: "VERSION = $(shell git rev-parse HEAD)" }, true],
+    ["RUN npm run build", { "package.json": '{"scripts":{"build":"V=$(git rev-parse HEAD) vite"}}' }, false],
+    ["RUN npm ci", { "package.json": '{"scripts":{"release":"git tag v1"}}' }, true],
+    ["RUN bundle install", { "shop.gemspec": "s.files = `git ls-files`.split" }, false],
     ["RUN pip install .", { "pyproject.toml": "[tool.setuptools_scm]" }, false],
   ])("with %j and %j is ignored: %s", async (line, files, isIgnored) => {
     await interview({
