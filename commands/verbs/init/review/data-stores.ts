@@ -51,8 +51,22 @@ export function* dataStoreFiles(draft: Draft): Generator<Suggestion> {
 
     if (isOnlyCache(service, draft)) yield suggestIgnoring(service, folder);
     else if (hasOneTask(service))
-      yield suggestVolume(service, folder, keys.get(`${service.name}-data`) ?? "");
+      yield withFixedNodeName(
+        suggestVolume(service, folder, keys.get(`${service.name}-data`) ?? ""),
+        service,
+      );
   }
+}
+
+/** RabbitMQ names its data folder after the host name, and Swarm gives each task a new host name. */
+function withFixedNodeName(suggestion: Suggestion, service: ServiceView): Suggestion {
+  const { name, keys, software, declared, environment } = service;
+  if (software !== "rabbitmq" || declared.hostname || environment.RABBITMQ_NODENAME) return suggestion;
+  return {
+    ...suggestion,
+    fix: `${suggestion.fix}, and set \`hostname\`, by which RabbitMQ finds its queues`,
+    changes: [...(suggestion.changes ?? []), { kind: "set", keys: [...keys, "hostname"], value: name }],
+  };
 }
 
 /** Suggests a named volume for each `VOLUME` of a Dockerfile that is named like data, and has no files of the repository. */
@@ -120,7 +134,7 @@ const optionsOf = (service: ServiceView, { view }: Draft): string =>
 /** Returns the folder in which a data store writes its files. Returns `undefined` if it writes none, or if that is unknown. */
 function dataFolderOf(service: ServiceView, draft: Draft): string | undefined {
   const { software, stage, declared, environment } = service;
-  const image = stage?.base ?? declared.image ?? "";
+  const image = (stage?.base ?? declared.image ?? "").replace(/@.*/, "");
   const options = optionsOf(service, draft);
 
   const savesNothing = /^save\s*(""|''|\\"\\")?\s*$/m.test(options) && !/^appendonly\s+"?yes/m.test(options);

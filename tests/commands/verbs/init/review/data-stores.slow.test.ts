@@ -47,6 +47,8 @@ test.each([
   ["image: pgvector/pgvector:0.8.0-pg16", ["store-data:/var/lib/postgresql/data"]],
   ["image: postgres, volumes: [./dump.sql:/dump.sql]", ["store-data:/var/lib/postgresql"]],
   ["image: postgres:18, environment: [PGDATA=/rows]", ["store-data:/rows"]],
+  [`image: "postgres:alpine@sha256:${"4f".repeat(32)}"`, ["store-data:/var/lib/postgresql"]],
+  [`image: "postgres:17@sha256:${"94".repeat(32)}"`, ["store-data:/var/lib/postgresql/data"]],
   ["image: mariadb", ["store-data:/var/lib/mysql"]],
 ])("{%s} gets the mounts %j", async (keys, mounts) => {
   expect(await proposalFor("store", keys)).toEqual([mounts, undefined]);
@@ -59,6 +61,15 @@ test.each([
 ])("an image with %j gets the mounts %j", async (lines, mounts) => {
   const { containers } = await interview({ "compose.yaml": built(), Dockerfile: `FROM node\n${lines}` });
   expect(containers.web?.mounts).toEqual(mounts);
+});
+
+test.each([
+  ["", "queue"],
+  ["hostname: mine", "mine"],
+  ["environment: [RABBITMQ_NODENAME=rabbit@localhost]", undefined],
+])("RabbitMQ with {%s} keeps the name of its data folder", async (keys, hostname) => {
+  const { services } = await interview({ "compose.yaml": built("", `queue: { image: rabbitmq, ${keys} },`) });
+  expect(services.queue?.hostname).toBe(hostname);
 });
 
 test("a database whose volume is left out gets a warning", async () => {
