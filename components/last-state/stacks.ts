@@ -15,7 +15,7 @@ export interface Deployment {
   readonly origin?: Origin;
   /** The IDs of the hazards that run: see stack/hazards.ts. Versions up to 0.12.0 record none. */
   readonly hazards?: readonly string[];
-  /** The `hazards` of the successful deployment before this one, to which a `rollback` returns. */
+  /** The `hazards` of all earlier deployments, to which a `rollback` may return. Absent if any of them recorded none. */
   readonly earlier_hazards?: readonly string[];
   /** See stack/lost-env-files.ts. Versions up to 0.12.0 record none. */
   readonly env_sources?: readonly EnvSource[];
@@ -64,8 +64,20 @@ export interface SavedMounts {
   readonly wasDeployed?: true;
   /** The trigger of the last deployment that was begun. Versions up to 0.10.0 do not save it. */
   readonly attempt?: string;
-  /** Current only if the last attempt has failed. */
+  /** If the last attempt has succeeded, `before` is the successful deployment before that attempt. */
   readonly attempts?: Attempts;
+  /** Versions up to 0.12.0 do not save it. */
+  readonly recovery?: SavedRecovery;
+}
+
+/** What the last deployment that was begun knew about a recovery or a restore. See stack/recovery.ts. */
+export interface SavedRecovery {
+  /** The value of `swarm.generation`, if the cluster is in the same program. */
+  readonly generation?: number;
+  /** Whether the deployment was to bring the stack into a new swarm. */
+  readonly isUnderWay: boolean;
+  /** The stacks that the restore of the cluster covers. */
+  readonly restoredStacks: readonly string[];
 }
 
 /**
@@ -200,6 +212,12 @@ export function undeclaredStacks(state: LastState): LastStack[] {
 /** Returns the volumes and host paths that the last state records for any stack. */
 export async function lastMounts(): Promise<string[]> {
   return [...savedMountsOf(await lastState()).values()].flatMap(({ mounts }) => mounts);
+}
+
+/** Returns the names of the stacks that were declared when a restore of their cluster began. */
+export async function stacksBeingRestored(): Promise<string[]> {
+  const saved = [...savedMountsOf(await lastState()).values()];
+  return [...new Set(saved.flatMap(({ recovery }) => recovery?.restoredStacks ?? []))];
 }
 
 /** Returns the saved mounts of each stack, keyed by the name of the local Command that stores them. */

@@ -13,7 +13,8 @@ import { getOwnProperty, treeOf } from "./compose/tree";
 import type { StackContext } from "./context";
 import { type Hazard, messagesOf, warningsOf } from "./hazard";
 import { liveRelease } from "./preview/live";
-import { baselineOf, hasNeverBegun, snapshotOf } from "./preview/snapshot";
+import { baselineOf, changedKeys, hasNeverBegun, snapshotOf } from "./preview/snapshot";
+import { isRecovered } from "./recovery";
 import { isRestored, restoreAdvice } from "./restored";
 
 const idOf = ({ rule, service = "", subject }: Hazard): string => `${rule} ${service} ${subject}`;
@@ -22,7 +23,7 @@ const idOf = ({ rule, service = "", subject }: Hazard): string => `${rule} ${ser
 export type HazardRecord = Pick<Snapshot, "hazards" | "earlier_hazards">;
 
 /**
- * Logs a warning for each hazard that already runs, or that returns with a restored stack.
+ * Logs a warning for each hazard that already runs, or that returns with a revert, a recovery or a restore.
  * @throws InvalidArgsError that lists the other hazards.
  */
 export async function refuseNewHazards(
@@ -31,19 +32,33 @@ export async function refuseNewHazards(
   hazards: readonly Hazard[],
 ): Promise<HazardRecord> {
   const history = await context.history;
-  const notDeployed = hazards.filter(hazard => !hazard.isAllowed && !alreadyRuns(hazard, compose, history));
+  const notDeployed = hazards.filter(
+    hazard =>
+      !hazard.isAllowed && !alreadyRuns(hazard, compose, history) && !isReverted(hazard, compose, history),
+  );
   const added = await withoutRolledBack(notDeployed, context);
 
-  if (added.length > 0 && !(await isRestored(context, compose))) {
+  if (added.length > 0 && !(await isRecovered(context)) && !(await isRestored(context, compose))) {
     const errors = messagesOf(added);
-    raise(context.errorPrefix, errors, hasNeverBegun(history) ? restoreAdvice(context) : undefined);
+    raise(context.errorPrefix, errors, hasNeverBegun(history) ? await restoreAdvice(context) : undefined);
   }
 
   for (const warning of warningsOf(hazards)) void log.warn(warning, context.parent);
+  const { hazards: last, earlier_hazards: earlier } = baselineOf(history)?.before ?? {};
   return {
     hazards: [...new Set(hazards.map(idOf))].sort(),
-    earlier_hazards: baselineOf(history)?.before.hazards,
+    earlier_hazards: last && earlier && [...new Set([...last, ...earlier])].sort(),
   };
+}
+
+/** Returns whether a hazard was in the release before the last one, to which `git revert` returns. */
+function isReverted(hazard: Hazard, { file, contents }: Compose, history: StackHistory): boolean {
+  const previous = history.hasSucceeded ? history.savedMounts?.attempts?.before : undefined;
+  if (!previous) return false;
+  if (previous.hazards) return previous.hazards.includes(idOf(hazard));
+
+  // That release has recorded no hazards, but the same services have the same hazards.
+  return changedKeys(previous.services, snapshotOf({ compose: file, contents }).services).length === 0;
 }
 
 /** Leaves out the hazards that a `rollback` has brought back, so that the user can revert the faulty commit. */

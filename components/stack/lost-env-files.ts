@@ -6,7 +6,10 @@ import * as path from "node:path";
 
 import type { ValidationError } from "../common/errors";
 import type { Deployment, EnvSource, Snapshot, StackHistory } from "../last-state/stacks";
-import type { Compose, Merged } from "./compose/compose";
+import type { Compose, Merged, Sources } from "./compose/compose";
+import { uninterpolated } from "./compose/load/uninterpolated";
+import { referencedNames } from "./compose/load/variables";
+import { deployedName } from "./compose/translate/service-names";
 import { getOwnProperty, treeOf } from "./compose/tree";
 import { baselineOf, changedKeys, snapshotOf } from "./preview/snapshot";
 
@@ -43,18 +46,24 @@ export function envSourcesOf(merged: Merged): EnvSource[] {
   return [...ofVariables, ...ofServices].filter(({ names }) => names.length > 0);
 }
 
+interface LostEnvFile extends ValidationError {
+  /** Replaces `reason` in a recovery, which is never refused. */
+  readonly warning: string;
+}
+
 /** Returns a validation error for each env file whose absence changes the stack. */
-export function lostEnvFileErrors(
+export function lostEnvFiles(
+  sources: Sources,
   compose: Compose,
   merged: Merged,
   history: StackHistory,
-): ValidationError[] {
+): LostEnvFile[] {
   const before = baselineOf(history)?.before;
   const present = snapshotOf({ compose: compose.file, contents: compose.contents });
   if (!before || changedKeys(before.services, present.services).length === 0) return [];
 
-  const errors = new Map<string, ValidationError>();
-  for (const source of before.env_sources ?? guessSources(compose, merged, history.deployment)) {
+  const errors = new Map<string, LostEnvFile>();
+  for (const source of before.env_sources ?? guessSources(sources, compose, merged, history.deployment)) {
     if (wasRead(source.file, merged) || errors.has(source.file)) continue;
 
     const { file, service } = source;
@@ -64,7 +73,7 @@ export function lostEnvFileErrors(
         : lostEnvironment(source, merged, before, present);
     const at = service === undefined ? "envFiles" : `services.${service}.env_file`;
     if (names.length > 0)
-      errors.set(file, { path: at, reason: reasonFor(source, names, merged, !before.env_sources) });
+      errors.set(file, { path: at, ...messagesFor(source, names, merged, !before.env_sources) });
   }
   return [...errors.values()];
 }
@@ -100,16 +109,34 @@ function lostEnvironment(
  * Versions up to 0.12.0 record no env files, but list the values that they have masked. So a missing file is assumed to
  * have provided each masked value that a service would lose, and that nothing replaces.
  */
-function guessSources({ file: now }: Compose, merged: Merged, deployment?: Deployment): EnvSource[] {
+function guessSources(
+  sources: Sources,
+  { file: now }: Compose,
+  merged: Merged,
+  deployment?: Deployment,
+): EnvSource[] {
   const environmentIn = (file: unknown, service: string) =>
     treeOf(treeOf(getOwnProperty(treeOf(treeOf(file).services), service)).environment);
+  const isMasked = (old: string, present: unknown) =>
+    deployment?.hidden?.some(
+      secret => old.includes(secret) && !(typeof present === "string" && present.includes(secret)),
+    );
   const maskedIn = (service: string) =>
     Object.entries(environmentIn(deployment?.compose, service))
       .filter(([name, value]) => value !== getOwnProperty(environmentIn(now, service), name))
-      .flatMap(([name, value]) => (deployment?.hidden?.includes(String(value)) ? name : []));
+      .flatMap(([name, value]) =>
+        isMasked(String(value), getOwnProperty(environmentIn(now, service), name)) ? name : [],
+      );
 
-  const declaredNames = Object.entries(merged.file.services ?? {}).flatMap(
-    ([service, { environment = {} }]) => maskedIn(service).filter(name => Object.hasOwn(environment, name)),
+  // An entry without a value takes the variable of its own name.
+  const { services, jobs } = uninterpolated(sources);
+  const written = { services: { ...treeOf(services), ...treeOf(jobs) } };
+  const declaredNames = Object.keys(written.services).flatMap(service =>
+    maskedIn(deployedName(service)).flatMap(name => {
+      const value = getOwnProperty(environmentIn(written, service), name);
+      if (typeof value === "string") return referencedNames(value);
+      return value === undefined ? [] : name;
+    }),
   );
   const ofVariables = merged.missingFiles
     .slice(0, merged.lacksDotEnv ? 1 : 0)
@@ -122,23 +149,27 @@ function guessSources({ file: now }: Compose, merged: Merged, deployment?: Deplo
   return [...ofVariables, ...ofServices];
 }
 
-function reasonFor(
+function messagesFor(
   { file, service }: EnvSource,
   names: readonly string[],
   merged: Merged,
   isGuess: boolean,
-): string {
+): Omit<LostEnvFile, "path"> {
   const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : "";
   const [expected = file] = merged.missingFiles.map(relative);
   const isSameFile = service !== undefined || merged.missingFiles.map(relative).includes(file);
   const problem = isSameFile ? "that file is missing here" : `${expected}, which is read instead, is missing`;
 
   const setting = service === undefined ? "`variables`" : "`environment`";
+  const read = `the last deployment ${isGuess ? "probably " : ""}read`;
+  const warning = `${read} ${names.join(", ")} from ${file}, but ${problem}. The recovery goes on without those values. Restore the file, or put the values into the stack's ${setting}, and deploy again`;
+
   const consent =
     service !== undefined
       ? "remove this entry"
       : merged.lacksDotEnv && (!isSameFile || file === expected)
         ? "set `envFiles: []`"
         : "create an empty file";
-  return `the last deployment ${isGuess ? "probably " : ""}read ${names.slice(0, MAX_NAMES).join(", ")}${more} from ${file}, but ${problem}, so those values would be lost. Restore the file, or put the values into the stack's ${setting}; your shell's variables are not used. To deploy without the values, ${consent}`;
+  const reason = `${read} ${names.slice(0, MAX_NAMES).join(", ")}${more} from ${file}, but ${problem}, so those values would be lost. Restore the file, or put the values into the stack's ${setting}; your shell's variables are not used. To deploy without the values, ${consent}`;
+  return { reason, warning };
 }

@@ -10,6 +10,7 @@ import { HIDDEN } from "./compose/load/variables";
 import { getOwnProperty, listOf, treeOf } from "./compose/tree";
 import type { StackContext } from "./context";
 import { attemptsToSave } from "./preview/snapshot";
+import { recoveryRecord } from "./recovery";
 
 /** A stack's mounts, as input for the deployment script. */
 export interface Mounts {
@@ -68,12 +69,13 @@ function mountSourcesIn(stack: string, file: unknown): string[] {
  * @param attempt - The trigger that identifies this deployment. If `deployedFor` includes it, the stack is unchanged.
  */
 export function saveMounts(
-  { resourceName, name, parent, clusterId, history }: StackContext,
+  context: StackContext,
   mounts: pulumi.Output<Mounts>,
   snapshot: pulumi.Output<Snapshot>,
   attempt: pulumi.Output<string>,
   copied: pulumi.Resource,
 ): pulumi.Resource {
+  const { resourceName, name, parent, clusterId, history } = context;
   const stdin = pulumi
     .all([mounts, clusterId, attempt, snapshot])
     .apply(async ([{ earlier_mounts, new_mounts }, id, next, planned]) => {
@@ -87,6 +89,7 @@ export function saveMounts(
         wasDeployed: deployedFor && !deployedFor.includes(next) ? true : savedMounts?.wasDeployed,
         attempt: deployedFor?.includes(next) ? savedMounts?.attempt : next,
         attempts: deployedFor?.includes(next) ? savedMounts?.attempts : attemptsToSave(last, planned),
+        recovery: deployedFor?.includes(next) ? savedMounts?.recovery : await recoveryRecord(context),
       } satisfies SavedMounts);
     });
 

@@ -8,7 +8,7 @@ import { deferred, known } from "../common/run";
 import { advise } from "../last-state/advice";
 import { unreadableStateError } from "../last-state/read";
 import type { EnvSource } from "../last-state/stacks";
-import { nameImages, type ProvidedImages, provideImages } from "./build/images";
+import { nameImages, type ProvidedImages, provideImages, withImages } from "./build/images";
 import { secretArgumentHazards } from "./build/known-secrets";
 import type { Upload } from "./build/upload";
 import { type Compose, inspectCompose, readCompose, type Sources } from "./compose/compose";
@@ -21,10 +21,11 @@ import { editedEnvFileNotes } from "./edited-env-files";
 import { describeFolders } from "./folders";
 import { warningsOf } from "./hazard";
 import { type HazardRecord, refuseNewHazards } from "./hazards";
-import { envSourcesOf, lostEnvFileErrors } from "./lost-env-files";
+import { envSourcesOf, lostEnvFiles } from "./lost-env-files";
 import { closedPortWarnings, reservedPortErrors } from "./ports";
 import { latestTagNotes } from "./preview/ineffective";
 import { proxyStacks } from "./program-ingress";
+import { isRecovered } from "./recovery";
 import { sampleKeyHazards } from "./sample-keys";
 import { unservedUrlErrors } from "./served-names";
 import { unbuiltCodeHazards } from "./unbuilt-code";
@@ -84,9 +85,11 @@ export function planOf(context: StackContext): Plan {
     const secrets = secret.flatMap(key => requested.variables[key] ?? []);
     const { compose: real, merged } = inspectCompose({ ...requested, secrets });
     const unserved = cluster ? await unservedUrlErrors(cluster.resource, name, real.urls) : [];
-    const lostFiles = merged ? lostEnvFileErrors(real, merged, last) : [];
+    const lostFiles = merged ? lostEnvFiles(requested, real, merged, last) : [];
+    const isRecovery = lostFiles.length > 0 && (await isRecovered(context));
+    if (isRecovery) for (const { path, warning } of lostFiles) void log.warn(`${path}: ${warning}`, parent);
     raise(errorPrefix, [
-      ...lostFiles,
+      ...(isRecovery ? [] : lostFiles),
       ...real.errors,
       ...reservedPortErrors(real, cluster?.ports ?? {}),
       ...unserved,
@@ -138,7 +141,7 @@ export function planOf(context: StackContext): Plan {
     };
     const named = building && nameImages(real, building);
 
-    const hazardRecord = await refuseNewHazards(context, real, [
+    const hazardRecord = await refuseNewHazards(context, named ? withImages(real, named) : real, [
       ...real.hazards,
       ...context.argumentHazards,
       ...keys,

@@ -2,14 +2,13 @@
 import { reasonOf } from "../common/errors";
 import { log } from "../common/log";
 import { known } from "../common/run";
-import { stacksOn } from "../last-state/stacks";
 import { type Login, RemoteProgram } from "../ssh/remote-program";
 import { surroundings } from "../surroundings/surroundings";
 import type { Compose } from "./compose/compose";
 import type { StackContext } from "./context";
 import { mountsOf } from "./mounts";
 import { baselineOf, hasNeverBegun } from "./preview/snapshot";
-import { proxyStacks } from "./program-ingress";
+import { hasNoApplication, restoredStacks } from "./recovery";
 
 const QUERY_SECONDS = 30;
 
@@ -23,16 +22,10 @@ interface Traces {
 export async function isRestored(context: StackContext, compose: Compose): Promise<boolean> {
   const history = await context.history;
   if (Object.keys(baselineOf(history)?.before.services ?? {}).length > 0) return false;
-  if (await isClusterBeingRestored(context)) return true;
+  if ((await restoredStacks(context)).includes(context.name)) return true;
 
   // A failed deployment may have left services and volumes of its own.
   return hasNeverBegun(history) && isInSwarm(context, compose);
-}
-
-/** `takeOver` may stay in the configuration for years, so it counts only until an application runs. */
-async function isClusterBeingRestored({ cluster }: StackContext): Promise<boolean> {
-  if (!cluster?.backups.areRestored) return false;
-  return (await stacksOn(cluster.resource)).deployed.every(name => proxyStacks().has(name));
 }
 
 /** Returns whether the swarm has a service of the stack, or data that was imported or restored for the stack. */
@@ -72,7 +65,7 @@ async function tracesOn(login: Login, { name, parent }: StackContext): Promise<T
 }
 
 /** Only a cluster can read the bucket, so the first deployment cannot know that backups are waiting there. */
-export function restoreAdvice({ name, cluster }: StackContext): string | undefined {
-  if (!cluster?.backups.areOn) return undefined;
-  return `If you are restoring ${name} from a lost cluster's backups, it needs no edit. Set \`volumeBackups.takeOver\` to any text, and run \`pulumi up\` again. The next error then names the right value`;
+export async function restoreAdvice({ name, cluster }: StackContext): Promise<string | undefined> {
+  if (!cluster?.backups.areOn || !(await hasNoApplication(cluster.resource))) return undefined;
+  return `If you are restoring ${name} from a lost cluster, it needs no edit. Set \`volumeBackups.takeOver\` to any text, and run \`pulumi up\` again. If another cluster has used the backups' prefix, the next error names the right value. Otherwise remove \`takeOver\` once ${name} runs`;
 }

@@ -196,6 +196,13 @@ function whyUnreadable(error: unknown, build: Build): string {
     : `${file} cannot be read (${code}); add it to .dockerignore`;
 }
 
+/** Returns a copy of a stack in which the services have the names of their built images. */
+export function withImages(compose: Compose, { images }: NamedImages): Compose {
+  const copy = { ...compose, file: structuredClone(compose.file) };
+  setImages(copy, images);
+  return copy;
+}
+
 /**
  * Sets `image` to the built image's name for each service that has a `build`. Other services and `pre_start` hooks that
  * referred to the same `image` get the new name too.

@@ -27,6 +27,8 @@ export interface RunOptions {
   readonly preview?: boolean;
   /** Deploys only the cluster. */
   readonly withoutStack?: boolean;
+  /** The names of further stacks, each with one harmless service. */
+  readonly others?: readonly string[];
 }
 
 const START = process.cwd();
@@ -57,6 +59,7 @@ export async function deployShop({
   cluster,
   preview,
   withoutStack,
+  others = [],
 }: RunOptions = {}): Promise<Run> {
   const world = await startRecording({ preview, answers: last && after(last) });
   const built: string[] = [];
@@ -81,6 +84,8 @@ export async function deployShop({
     ? new SwarmCluster("demo", { ...CLUSTER, ...ONE_NODE, ...cluster }).access
     : { host: "127.0.0.1", privateKey: "KEY" };
   if (!withoutStack) new SwarmStack("shop", { cluster: access, compose: "compose.yaml", ...args });
+  for (const name of others)
+    new SwarmStack(name, { cluster: access, compose: '{"services":{"web":{"image":"i"}}}' });
   await quiet();
   return { ...world, built, ...refused };
 }
@@ -105,4 +110,10 @@ export function unrecorded(run: Recording): Recording {
       : ([urn, { outputs }] as const),
   );
   return { ...run, state: Object.fromEntries(state) };
+}
+
+/** Returns the state after the deployment of `shop` has not begun, as after a failed build. */
+export function withoutShop(run: Recording): Recording {
+  const kept = Object.entries(run.state).filter(([urn]) => !urn.includes("::shop-stack-"));
+  return { ...run, state: Object.fromEntries(kept) };
 }

@@ -1,6 +1,15 @@
 import * as ssh from "../../../components/ssh/remote-program";
 import * as mocked from "../../../components/surroundings/mocked";
-import { commit, deployShop, failed, type RunOptions, unrecorded, useCheckout } from "../helpers/deployments";
+import { gitIn } from "../../checkout";
+import {
+  commit,
+  deployShop,
+  failed,
+  type RunOptions,
+  unrecorded,
+  useCheckout,
+  withoutShop,
+} from "../helpers/deployments";
 
 useCheckout();
 
@@ -105,7 +114,10 @@ test("a hazard that runs only warns, in hotfixes, after failures, and until a fi
   const fixed = await up({ last: second });
   release(UNSAFE);
   await expectWarning({ last: failed(fixed) });
-  await expectRefusal({ last: fixed });
+  release(SAFE);
+  const later = await up({ last: fixed });
+  release(UNSAFE);
+  await expectRefusal({ last: later });
 });
 
 test("a hazard that ran before a failed deployment by 0.12.0 only warns", async () => {
@@ -113,21 +125,35 @@ test("a hazard that ran before a failed deployment by 0.12.0 only warns", async 
   await expectWarning({ last: failed(unrecorded(await up({ last }))) });
 });
 
-test("a hazard that a `rollback` has brought back only warns, so that its fix can be reverted", async () => {
-  const old = await deployedByOldVersion();
-  const recorded = await up({ last: old });
-  release(SAFE);
-  const fixes = [await up({ last: old }), await up({ last: recorded })];
-  const laterRelease = await up({ last: fixes[1] });
-
+test.each([false, true])("the fix of a hazard can be reverted (hazard recorded: %s)", async isRecorded => {
   release(UNSAFE);
-  for (const last of fixes) {
-    swarmHas([], {}, [{ number: 2 }]);
+  const cluster = { volumeBackups: { ...BUCKET, takeOver: "0123456789abcdef" } };
+  const running = await up({ cluster });
+  release(SAFE);
+  const last = await up({ last: isRecorded ? running : unrecorded(running), cluster });
+
+  gitIn(process.cwd(), "checkout", "HEAD~", "--", ".");
+  await expectWarning({ last, cluster });
+  release(SAFE, { worker: { build: ".", ...UNSAFE } });
+  expect((await up({ last, cluster })).refusal).toContain("services.worker.volumes");
+});
+
+test("a hazard that a `rollback` has brought back from any release only warns", async () => {
+  const old = await deployedByOldVersion();
+  const restored = await up({ cluster: { volumeBackups: { ...BUCKET, takeOver: "0123456789abcdef" } } });
+
+  for (let last of [old, restored]) {
+    for (let count = 0; count < 3; count++) {
+      release(SAFE);
+      last = await up({ last });
+    }
+    release(UNSAFE);
+    swarmHas([], {}, [{ number: 4 }]);
     await expectRefusal({ last, preview: true });
-    swarmHas([], {}, [{ number: 3, restores: 1, deployed: 2 }]);
+    swarmHas([], {}, [{ number: 5, restores: 1, deployed: 4 }]);
     await expectWarning({ last, preview: true });
+    jest.spyOn(mocked, "hasEngine").mockReturnValue(false);
   }
-  await expectRefusal({ last: laterRelease, preview: true });
 });
 
 test("a hazard that runs does not excuse another service", async () => {
@@ -154,10 +180,35 @@ test("the record of hazards changes no trigger, and is secret", async () => {
   }
 });
 
-test("a recovery into a new swarm only warns", async () => {
-  const last = await deployedByOldVersion({ cluster: {} });
+test("a recovery into a new swarm only warns, until the stack runs again", async () => {
+  release(SAFE);
+  const last = await up({ cluster: {} });
   const cluster = { swarm: { generation: 1 } };
-  await expectWarning({ last: failed(await expectWarning({ last, cluster })), cluster });
+  const waitsForData = failed(await up({ last, cluster }));
+  const recovered = await up({ last: waitsForData, cluster });
+
+  release(UNSAFE);
+  await expectWarning({ last, cluster });
+  await expectWarning({ last: waitsForData, cluster });
+  await expectRefusal({ last: recovered, cluster });
+});
+
+test("a restore goes on after another stack is back, but does not cover a later stack", async () => {
+  const cluster = { volumeBackups: { ...BUCKET, takeOver: "0123456789abcdef" } };
+  const options = { cluster, others: ["docs"] };
+  release(UNSAFE);
+  await expectWarning({ ...options, last: withoutShop(await up(options)) });
+
+  const last = await up({ ...options, withoutStack: true });
+  expect(await expectRefusal({ ...options, last })).not.toContain("takeOver");
+});
+
+test("the advice about `takeOver` is given only where it works", async () => {
+  const options = { cluster: { volumeBackups: BUCKET }, others: ["docs"] };
+  release(UNSAFE);
+  expect(await expectRefusal(options)).toMatch(/If another cluster has used .* Otherwise remove `takeOver`/);
+  const last = await up({ ...options, withoutStack: true });
+  expect(await expectRefusal({ ...options, last })).not.toContain("takeOver");
 });
 
 test("a new Pulumi stack that takes over backups only warns", async () => {

@@ -56,6 +56,36 @@ describe("a .env that the last deployment had", () => {
     expect((await deployShop({ last })).refusal).toBeUndefined();
   });
 
+  test.each(STATES)("only gives a warning in a recovery after a deployment by %s", async (_, stateOf) => {
+    const names = ["A", "B", "C", "D", "E", "F"];
+    write({
+      "compose.yaml": `services: { web: { image: i, environment: [${names.join()}] } }`,
+      ".env": names.map(name => `${name}=made-up-4f9a2c71d0${name}\n`).join(""),
+    });
+    const last = stateOf(await deployShop({ cluster: {} }));
+    const cluster = { swarm: { generation: 1 } };
+    const recovered = await deployShop({ last, cluster });
+    rmSync(".env");
+
+    const first = await deployShop({ last, cluster });
+    expect(first.refusal).toBeUndefined();
+    expect(first.warnings.join()).toMatch(/A, B, C, D, E, F from \.env.*goes on without/);
+    expect((await deployShop({ last: failed(first), cluster })).refusal).toBeUndefined();
+    expect((await deployShop({ last: recovered, cluster })).refusal).toContain("from .env");
+  });
+
+  test.each(["${DB_PASSWORD:-postgres}", "postgres://app:${DB_PASSWORD:-dev}@db"])(
+    "is missed in %s after a deployment by 0.12.0",
+    async value => {
+      const compose = `services: { web: { image: i, environment: { DB: "${value}", PORT: "\${PORT:-80}" } } }`;
+      const files = { "compose.yaml": compose, ".env": `DB_PASSWORD=${VALUES.SECRET_KEY}` };
+      const last = unrecorded(await deployedThenDeleted(files));
+      expect((await deployShop({ last })).refusal).toContain("probably read DB_PASSWORD from .env");
+      const args = { variables: { DB_PASSWORD: "another-7d1c9e" } };
+      expect((await deployShop({ last, args })).refusal).toBeUndefined();
+    },
+  );
+
   test("is missed if it has only selected a profile", async () => {
     const last = await deployedThenDeleted({ ".env": "COMPOSE_PROFILES=prod\nUNUSED=1\n" });
     expect((await deployShop({ last })).refusal).toContain("read COMPOSE_PROFILES from .env");
@@ -173,6 +203,13 @@ test.each<[string, string, object, RegExp]>([
     const hotfix = await deployShop({ last, cluster: restored, args: { ...args, redeploy: "2" } });
     expect([hotfix.refusal, hotfix.warnings]).toEqual([undefined, [expect.stringMatching(message)]]);
   }
+});
+
+test("a new service's misspelled extension is refused after a deployment by 0.12.0", async () => {
+  write({ "compose.yaml": "services: { web: { image: i } }" });
+  const last = unrecorded(await deployShop());
+  write({ "compose.yaml": "services: { web: { image: i }, api: { image: i, x-port: [a.example.org:80] } }" });
+  expect((await deployShop({ last })).refusal).toContain("did you mean x-ports");
 });
 
 describe("an input that would not arrive as it was meant", () => {

@@ -3,6 +3,7 @@ import { isTypoOf } from "../../../common/typos";
 import type { Service } from "../table";
 import { getOwnProperty, type Tree, treeOf } from "../tree";
 import type { TranslationContext } from "./context";
+import { deployedName } from "./service-names";
 
 const SERVICE_EXTENSIONS = ["x-ports", "x-remove"];
 const LOCAL_VARIABLES = "x-local-variables";
@@ -70,7 +71,7 @@ export function warnOfExtensions(name: string, service: Tree, { warn, addHazard 
       const reason = `is ignored; ${advice}`;
       // A single value, or a key beside the real extension, may be the user's own.
       if (typeof value !== "object" || extension in service) warn(path, reason);
-      else addHazard({ rule: "ignored-extension", subject: path, path, reason });
+      else addHazard({ rule: "ignored-extension", service: deployedName(name), subject: path, path, reason });
     };
 
     for (const key of keysLike(extension, service).filter(key => key !== extension))
