@@ -117,10 +117,11 @@ function guessSources(
 ): EnvSource[] {
   const environmentIn = (file: unknown, service: string) =>
     treeOf(treeOf(getOwnProperty(treeOf(treeOf(file).services), service)).environment);
-  const isMasked = (old: string, present: unknown) =>
-    deployment?.hidden?.some(
-      secret => old.includes(secret) && !(typeof present === "string" && present.includes(secret)),
-    );
+  const isMasked = (old: string, present: unknown) => {
+    const text = typeof present === "string" ? present : "";
+    const isReplaced = sources.secrets?.some(secret => text.includes(secret) && !old.includes(secret));
+    return !isReplaced && deployment?.hidden?.some(secret => old.includes(secret) && !text.includes(secret));
+  };
   const maskedIn = (service: string) =>
     Object.entries(environmentIn(deployment?.compose, service))
       .filter(([name, value]) => value !== getOwnProperty(environmentIn(now, service), name))

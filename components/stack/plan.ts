@@ -85,7 +85,7 @@ export function planOf(context: StackContext): Plan {
     const secrets = secret.flatMap(key => requested.variables[key] ?? []);
     const { compose: real, merged } = inspectCompose({ ...requested, secrets });
     const unserved = cluster ? await unservedUrlErrors(cluster.resource, name, real.urls) : [];
-    const lostFiles = merged ? lostEnvFiles(requested, real, merged, last) : [];
+    const lostFiles = merged ? lostEnvFiles({ ...requested, secrets }, real, merged, last) : [];
     const isRecovery = lostFiles.length > 0 && (await isRecovered(context));
     if (isRecovery) for (const { path, warning } of lostFiles) void log.warn(`${path}: ${warning}`, parent);
     raise(errorPrefix, [

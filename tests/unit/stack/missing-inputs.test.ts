@@ -1,6 +1,8 @@
 /** An input that is missing or ignored never becomes a default silently. */
 import { rmSync } from "node:fs";
 
+import * as pulumi from "@pulumi/pulumi";
+
 import type { SwarmStackArgs } from "../../../components";
 import { save } from "../helpers/compose/folder";
 import { deployShop, failed, type Run, unrecorded, useCheckout } from "../helpers/deployments";
@@ -85,6 +87,15 @@ describe("a .env that the last deployment had", () => {
       expect((await deployShop({ last, args })).refusal).toBeUndefined();
     },
   );
+
+  test("is not assumed if a secret variable changes after a deployment by 0.12.0", async () => {
+    write({
+      "compose.yaml": 'services: { web: { image: i, environment: ["DB=app:${KEY}@db:${PORT:-5432}"] } }',
+    });
+    const withKey = (key: string) => ({ variables: { KEY: pulumi.secret(key) } });
+    const last = unrecorded(await deployShop({ args: withKey(VALUES.SECRET_KEY) }));
+    expect((await deployShop({ last, args: withKey("another-7d1c9e") })).refusal).toBeUndefined();
+  });
 
   test("is missed if it has only selected a profile", async () => {
     const last = await deployedThenDeleted({ ".env": "COMPOSE_PROFILES=prod\nUNUSED=1\n" });
