@@ -81,6 +81,7 @@ def plan_service(
         has_listened=facts.listening.get(draft.name),
         open_ports=facts.open_ports.get(draft.name, ()),
         is_built=sites.is_built(draft),
+        may_be_worker=sites.may_be_worker(draft),
         role=sites.role_of(draft),
         is_application=sites.is_application(draft),
         behind=sites.behind(draft),

@@ -9,6 +9,7 @@ from deploy.plan.decisions import Decisions
 from deploy.plan.describe import fingerprint, mounts_of
 from deploy.plan.drafts import Draft
 from deploy.plan.operations import PlanWarning
+from deploy.plan.recovery import is_as_last_deployed
 from model.mounts import contains_path
 from model.spec import Mount, TaskTemplate
 from shared.service_labels import UNMOUNT_LABEL
@@ -62,7 +63,11 @@ def has_same_files(template: TaskTemplate, mount: Mount) -> bool:
 
 def goes_back(decided: Decisions, draft: Draft) -> bool:
     """Returns whether a deployment undoes a change of a service's mounts, which `rollback` cannot do. That is
-    so if the service gets the mounts of the live release, or of its oldest task that the swarm remembers."""
+    so if the service gets the mounts of the live release, or of its oldest task that the swarm remembers.
+    It is also so if the running service comes from a backup of the swarm, which may be older than a move."""
+    if decided.facts.is_recovery or is_as_last_deployed(decided.request, draft):
+        return True
+
     mounts = mounts_of(draft.spec)
     live = decided.facts.live
     version = live.versions.get(draft.name) if live else None

@@ -99,6 +99,8 @@ class ServicePlan:
     # The ports on which its running tasks were seen listening.
     open_ports: Sequence[int] = ()
     is_built: bool = False
+    # See `Sites.may_be_worker`.
+    may_be_worker: bool = False
     role: Role = Role.OTHER
     # Whether the compose file declares or shows that the service is an application. Unlike `role`, this also
     # judges a service whose files are not data on one node.

@@ -130,7 +130,7 @@ def warnings_of(decided: Decisions, shared_data: SharedDataChecks) -> Iterator[P
 
     if decided.facts.live:
         yield from hold_warnings(request, decided.facts.live, decided.hold)
-    yield from recovery_warnings(swarm, decided.lost)
+    yield from recovery_warnings(swarm, decided.facts, decided.lost, decided.new)
     yield from StaleCopies(swarm, decided.drafts, decided.facts, decided.placement).warnings()
     yield from decided.resolved.warnings
     yield from decided.cycle_warnings

@@ -22,7 +22,11 @@ from shared.words import to_file
 def is_recovery(request: Request, swarm: Swarm, drafts: Sequence[Draft], facts: Facts) -> bool:
     """Returns whether a deployment brings back a stack that has run before, in another swarm or in another
     Pulumi stack. The swarm then has none of the stack's services, except what a failed attempt has left. But
-    Pulumi's state remembers the stack, or the stack's data exists."""
+    Pulumi's state remembers the stack, or the stack's data exists. A swarm that was restored from its own
+    state has the services, and `facts.is_recovery` then tells."""
+    if facts.is_recovery:
+        return True
+
     running = swarm.services_of(request.name)
     if running and (facts.live or not running.keys() <= facts.unproven):
         return False
@@ -35,14 +39,29 @@ def is_recovery(request: Request, swarm: Swarm, drafts: Sequence[Draft], facts: 
     return request.was_deployed or any(map(is_left_from_earlier, names))
 
 
+def is_as_last_deployed(request: Request, draft: Draft, keys: Sequence[str] = ()) -> bool:
+    """Returns whether the last successful deployment gave a service the same volumes, and the same `keys` in
+    `deploy`. The running service may differ, because it was changed for a repair, or comes from a backup."""
+    services = [file["services"].get(draft.key, {}) for file in request.shown]
+    layouts = [(service.get("volumes"), *map(service.get("deploy", {}).get, keys)) for service in services]
+    return len(layouts) == 2 and layouts[0] == layouts[1]
+
+
+def awaited_from_state(drafts: Sequence[Draft], facts: Facts) -> frozenset[str]:
+    """Returns the volumes and paths for which a recovery waits, whether or not they have a backup. It waits
+    for a global service's data only if the bucket has that data, because such data is often a cache."""
+    replicated = (draft.spec for draft in drafts if not draft.spec.mode.is_global)
+    return facts.before_recovery & {name for spec in replicated for name in spec.data}
+
+
 def new_data(swarm: Swarm, drafts: Sequence[Draft], facts: Facts) -> frozenset[str]:
-    """Returns the volumes and paths that would start empty, and are new to the swarm and to Pulumi's
-    state."""
+    """Returns the volumes and paths that would start empty, and that neither the swarm nor a recovery
+    waits for."""
     names = {name for draft in drafts if draft.spec.replicas for name in draft.spec.data}
     existing = {name for name, search in facts.searches.items() if search.found_on or search.is_remote}
     return frozenset(
         name
-        for name in names - existing - facts.before_recovery
+        for name in names - existing - awaited_from_state(drafts, facts)
         if not is_on_node_or_pinned(swarm, name) and not any(user.node_ids for user in swarm.writers(name))
     )
 
@@ -51,10 +70,11 @@ def lost_data(swarm: Swarm, drafts: Sequence[Draft], facts: Facts) -> dict[str, 
     """Returns the volumes and paths that existed before the swarm was recovered, or that the backup bucket
     lists, and that no node has now. Each maps to a service that needs it. A path on a block volume has
     survived, and is left out unless the bucket lists it."""
+    remembered = awaited_from_state(drafts, facts) | facts.in_bucket
     return {
         name: draft
         for draft in drafts
-        for name in sorted(draft.spec.data & (facts.before_recovery | facts.in_bucket))
+        for name in sorted(draft.spec.data & remembered)
         if draft.spec.replicas and not is_on_node_or_pinned(swarm, name)
         if name in facts.in_bucket or not is_on_block_volume(swarm, draft, name)
     }
@@ -162,6 +182,11 @@ def unreadable_bucket_errors(names: Collection[str], facts: Facts) -> Iterator[s
         )
 
 
-def recovery_warnings(swarm: Swarm, lost: dict[str, Draft]) -> Iterator[PlanWarning]:
+def recovery_warnings(
+    swarm: Swarm, facts: Facts, lost: dict[str, Draft], new: frozenset[str]
+) -> Iterator[PlanWarning]:
+    """new: the result of `new_data`."""
+    for name in sorted((new & facts.before_recovery) - lost.keys()):
+        yield PlanWarning(f"{name} starts empty, because neither a node nor a backup is known to have it")
     for name in sorted(lost.keys() & swarm.may_be_deleted):
         yield PlanWarning(f"{name} is listed in deleteData, so it starts empty")

@@ -4,7 +4,8 @@
 - Replicas that are spread over the nodes get an empty volume on each further node.
 - So does a global service on a node that its data is not on.
 
-If the service already runs like that, or if the stack is being recovered, the deployment only warns.
+If the service already runs like that, or if the stack is being recovered, the deployment only warns. It also
+only warns of a supposed database that may be a worker.
 """
 
 from collections.abc import Iterator, Sequence
@@ -17,7 +18,7 @@ from deploy.plan.decisions import Decisions
 from deploy.plan.drafts import Draft
 from deploy.plan.operations import PlanWarning, Role
 from deploy.plan.placement_checks import start_empty_advice
-from deploy.plan.recovery import is_recovery
+from deploy.plan.recovery import is_as_last_deployed, is_recovery
 from model.swarm import titles
 from model.volume import Volume
 from model.volume_templates import is_template
@@ -52,26 +53,16 @@ class ReplicaRules:
                 found = self.spread_breaches(draft)
             else:
                 found = self.database_breaches(draft)
+            is_unchanged = is_as_last_deployed(decided.request, draft, ("mode", "replicas", "placement"))
             for breach in found:
-                is_tolerated = breach.is_tolerated or is_restored or self.is_as_last_deployed(draft)
+                is_tolerated = breach.is_tolerated or is_restored or is_unchanged
                 yield breach._replace(is_tolerated=is_tolerated)
 
             for breach in self.overlap_breaches(draft):
-                is_known = is_restored or self.is_as_last_deployed(draft, ("update_config",))
+                is_known = is_restored or is_as_last_deployed(decided.request, draft, ("update_config",))
                 # Without a new version, no two tasks overlap in this deployment.
                 if not (breach.is_tolerated and draft.has_same_version):
                     yield breach._replace(is_tolerated=breach.is_tolerated or is_known)
-
-    def is_as_last_deployed(
-        self, draft: Draft, keys: Sequence[str] = ("mode", "replicas", "placement")
-    ) -> bool:
-        """Returns whether the last successful deployment gave a service the same volumes, and the same `keys`
-        in `deploy`. The running service may differ, because it was scaled to 0 or removed for a repair."""
-        services = [file["services"].get(draft.key, {}) for file in self.decided.request.shown]
-        layouts = [
-            (service.get("volumes"), *map(service.get("deploy", {}).get, keys)) for service in services
-        ]
-        return len(layouts) == 2 and layouts[0] == layouts[1]
 
     def database_breaches(self, draft: Draft) -> Iterator[Breach]:
         spec = draft.spec
@@ -85,8 +76,9 @@ class ReplicaRules:
             f"services.{draft.key}: may be a database, and its {spec.replicas} replicas write to the same"
             f" files in {', '.join(names)}, which corrupts a database. Set `deploy.replicas: 1`. If the"
             " replicas can share these files, as an application shares its uploads, add the label"
-            f" `{ROLE_LABEL}: application` to the service's `deploy.labels`",
-            before is not None and before.replicas > 1 and before.persistent.issuperset(names),
+            f" `{ROLE_LABEL}: application` to the service's `deploy.labels`. {IF_A_CACHE}",
+            self.decided.services[draft.name].may_be_worker
+            or (before is not None and before.replicas > 1 and before.persistent.issuperset(names)),
         )
 
     def overlap_breaches(self, draft: Draft) -> Iterator[Breach]:
@@ -100,8 +92,10 @@ class ReplicaRules:
             f"services.{draft.key}: may be a database, and with `order: start-first` its old and its new task"
             f" write to the same files in {', '.join(names)}, which corrupts a database. Remove"
             " `deploy.update_config.order`. If two tasks can share these files, as an application shares its"
-            f" uploads, add the label `{ROLE_LABEL}: application` to the service's `deploy.labels`",
-            before is not None and before.starts_first and before.persistent.issuperset(names),
+            f" uploads, add the label `{ROLE_LABEL}: application` to the service's `deploy.labels`."
+            f" {IF_A_CACHE}",
+            self.decided.services[draft.name].may_be_worker
+            or (before is not None and before.starts_first and before.persistent.issuperset(names)),
         )
 
     def database_files(self, draft: Draft) -> Sequence[str]:

@@ -81,6 +81,10 @@ class Sites:
             or (self.is_built(draft) and self.depends_on_server(draft))
         )
 
+    def may_be_worker(self, draft: Draft) -> bool:
+        """Returns whether a service is the user's own program, and nothing shows that it serves others."""
+        return self.is_built(draft) and not (draft.spec.declared_role or self.clients_of(draft))
+
     def clients_of(self, draft: Draft) -> list[Draft]:
         return [self.drafts[name] for name, names in self.dependencies.items() if draft.name in names]
 

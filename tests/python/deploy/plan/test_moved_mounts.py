@@ -94,6 +94,16 @@ def test_a_released_change_can_be_reverted():
     assert "returns to its earlier mount of shop_rows" in said(plan)
 
 
+def test_a_swarm_backup_from_before_the_change_is_restored():
+    cluster, asked = running(mount(DATA)), request(db(mount(PARENT)))
+    for plan in (
+        cluster.plan(asked, is_recovery=True),
+        cluster.plan(replace(asked, shown=[asked.compose, asked.compose])),
+    ):
+        assert plan.refusals == []
+        assert f"no longer finds these files at {DATA}" in said(plan)
+
+
 def test_the_preview_announces_the_refusal(monkeypatch, capsys):
     monkeypatch.setattr("nodes.listening.read_listening_services", dict)
     monkeypatch.setattr("nodes.listening.ports_of", lambda _: None)

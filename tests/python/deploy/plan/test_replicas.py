@@ -6,6 +6,7 @@ import pytest
 from helpers.cluster import APPLICATION, Cluster, request, said, service
 from helpers.shop import Shop
 
+from deploy.model.facts import Lookup
 from deploy.plan.operations import Action
 
 DISPOSABLE = {"digitalocean-swarm.disposable": "true"}
@@ -84,6 +85,24 @@ def test_each_advice_about_start_first_deploys_without_a_warning(edit):
     cluster = with_data()
     assert cluster.plan(request({"db": service("rows", image="app:2", deploy=START_FIRST)})).refusals
     assert said(cluster.deploy(request({"db": service("rows", image="app:2", **edit)}))) == ""
+
+
+@pytest.mark.parametrize("keys", [{"replicas": 2}, {"deploy": START_FIRST}])
+def test_a_built_service_that_nothing_calls_only_warns(keys):
+    def plan(services):
+        return Cluster().plan(request(services, built=["app:1"]), lookups={"app:1": Lookup("sha256:1")})
+
+    worker = plan({"db": service("rows", **keys)})
+    assert worker.refusals == []
+    assert "may be a database" in said(worker)
+
+    client = service(environment={"DATABASE_URL": "postgres://db:5432"})
+    for services in (
+        {"db": service("rows", **keys), "web": client},
+        {"db": service("rows", labels=DATABASE, **keys)},
+    ):
+        [refusal] = plan(services).refusals
+        assert "If the data is a cache" in refusal
 
 
 def test_start_first_with_a_templated_volume_only_warns():
