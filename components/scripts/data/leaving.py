@@ -37,9 +37,11 @@ def data_in_the_way(swarm: Swarm, node: Node, leaves_first: bool = False) -> str
 
     quoted = shlex.quote(names[0])
     caveat = " Deploy that label first, without the edit that removes this node." if leaves_first else ""
+    keep = f"  - {first_advice(swarm, node, names[0])}"
+    cache = f"  - If it is a cache, give the volume or its service the label {DISPOSABLE_LABEL}=true.{caveat}"
     lines += [
-        f"  - {first_advice(swarm, node, names[0])}",
-        f"  - If it is a cache, give the volume or its service the label {DISPOSABLE_LABEL}=true.{caveat}",
+        # A global service's volume is most often a cache, and `deleteData` gives up all nodes' copies.
+        *((cache, keep) if global_writers_on(swarm, node, names[0]) else (keep, cache)),
         f"  - Allow its deletion: add {quoted} to the cluster's deleteData",
     ]
     return "\n".join(lines)

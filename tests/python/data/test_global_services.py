@@ -9,6 +9,7 @@ from checks.services import violations
 from data.leaving import data_in_the_way
 from data.pins import services_with_data
 from deploy.plan.operations import Action
+from model.agents import is_agent
 from model.backups import backup_targets
 
 GLOBAL = {"mode": "global"}
@@ -18,6 +19,10 @@ DATABASE = {"digitalocean-swarm.role": "database"}
 
 def everywhere(*mounts, **keys):
     return service("rows", *mounts, deploy=GLOBAL, **keys)
+
+
+def published(*ports):
+    return [{"target": port, "published": port, "mode": "host"} for port in ports]
 
 
 def deployed(services, **fields):
@@ -41,6 +46,9 @@ def guarded_nodes(cluster):
         everywhere("/etc/localtime:ro", "/var/log/postgresql", "/run/postgresql"),
         everywhere(ports=[{"target": 5432, "published": 5432, "mode": "host"}]),
         everywhere("/var/run/docker.sock", labels=DATABASE),
+        everywhere("/srv/catalog:ro", "/srv/postgresql.conf:ro"),
+        everywhere(ports=published(80)),
+        everywhere(ports=published(22, 80, 443)),
     ],
 )
 def test_a_database_is_guarded_and_backed_up_on_each_node(entry):
@@ -64,6 +72,8 @@ def test_a_database_is_guarded_and_backed_up_on_each_node(entry):
         everywhere("/var/lib/docker/containers/:ro"),
         everywhere("/proc:ro"),
         everywhere("/:ro"),
+        everywhere("/srv/shop/logs:ro"),
+        everywhere(ports=published(80, 443)),
         everywhere(ports=[{"target": 24224, "published": 24224, "mode": "host"}]),
         service("rows", deploy={"mode": "global-job"}),
     ],
@@ -72,6 +82,19 @@ def test_an_agent_needs_no_edit_and_holds_no_node(entry):
     cluster = deployed({"agent": entry})
     assert guarded_nodes(cluster) == []
     assert said(cluster.plan(request({"agent": entry}))) == ""
+
+
+@pytest.mark.parametrize(
+    ("entry", "expected"),
+    [
+        (everywhere("/var/run/docker.sock"), False),
+        (everywhere("/var/run/docker.sock", "/proc:ro"), True),
+        (everywhere("/var/run/docker.sock", ports=published(80, 443)), True),
+    ],
+)
+def test_the_socket_alone_makes_no_agent_of_a_service_with_a_url(entry, expected):
+    spec = deployed({"admin": entry}).services["shop_admin"].spec.body
+    assert is_agent({**spec, "Labels": {"digitalocean-swarm.routes": "admin.example.com"}}) == expected
 
 
 def test_the_proxy_holds_no_node():
@@ -102,6 +125,7 @@ def test_each_advice_lets_the_node_leave():
     reason = data_in_the_way(cluster.swarm, cluster.nodes["n1"])
     assert "volumes export --stop shop_rows --from n1 >" in reason
     assert "volumes move" not in reason
+    assert reason.index("If it is a cache") < reason.index("deleteData")
 
     cluster.may_be_deleted = frozenset({"shop_rows"})
     assert data_in_the_way(cluster.swarm, cluster.nodes["n1"]) == ""
@@ -153,3 +177,16 @@ def test_a_recovered_database_waits_for_its_backup():
     assert "volumes restore shop_rows n0" in refusal
     cluster.set_data_label("n0", "shop_rows", "here")
     assert cluster.plan(asked).refusals == []
+
+
+def test_a_recovery_does_not_wait_for_a_volume_without_backups():
+    asked = request({"cache": everywhere()})
+    plan = Cluster().plan(asked, before_recovery=frozenset({"shop_rows"}))
+    assert plan.refusals == []
+    assert "shop_rows starts empty" in said(plan)
+    # The bucket is searched for these.
+    assert plan.new_data == {"shop_rows"}
+
+    names = frozenset({"shop_rows"})
+    [refusal] = Cluster().plan(asked, before_recovery=names, in_bucket=names).refusals
+    assert "waits for shop_rows" in refusal
