@@ -45,13 +45,15 @@ def planned_messages(who: str, request: Request, generation: int) -> dict[str, l
     """Plans a deployment without applying it, and returns its `notes`, `warnings` and `refusals`.
 
     generation: the value of `swarm.generation` that the update will apply."""
-    is_recovery = generation > max(0, noted_generation()) or is_being_recovered(who, request.name)
     swarm = inspect_for_plan(who, take_inventory(who, request.name).swarm, request)
+    is_running = bool(swarm.services_of(request.name))
+    is_recovery = generation > max(0, noted_generation()) or is_being_recovered(who, request, is_running)
     # The newest release is the release that is running.
     live_release = next(reversed(read_releases(who, request.name)), None)
     listening_services = read_listening_services()
     listening = {name: True for name, service in swarm.services.items() if service.id in listening_services}
-    facts = Facts(**vars(AttemptStore(who, request.name).read()), live=live_release, listening=listening)
+    attempt = AttemptStore(who, request.name).read()
+    facts = Facts(**vars(attempt), live=live_release, listening=listening, is_recovery=is_recovery)
     plan = with_assumed_checks(request, swarm, plan_deployment(request, swarm, facts))
     uncertain = uncertain_restarts(request, swarm, facts, plan)
 

@@ -15,7 +15,7 @@ from deploy.apply.client import StackClient
 from deploy.apply.extra_replica import remove_extra_replicas
 from deploy.apply.jobs import store_job_logins
 from deploy.apply.locks import DeploymentLock, SwarmLock
-from deploy.apply.recovery import record_recovery, track_mounts
+from deploy.apply.recovery import record_generation, track_mounts
 from deploy.apply.shadowed import resume_copies
 from deploy.console import Console
 from deploy.deployment import Deployment
@@ -78,8 +78,7 @@ def deploy(client: StackClient) -> None:
     deployment = run_plan(client, lock, prepared)
     record_deployment(console.who, request.name)
     record_advice(console, prepared.plan)
-    if initial_facts.is_recovery:
-        record_recovery(console.who, request.name)
+    record_generation(console.who, request.name)
     stored = images_in(service.spec.template.image for service in deployment.monitor.services.values())
     if warning := await_second_copy(console.who, stored):
         console.warn(warning)

@@ -15,7 +15,7 @@ from deploy.apply.data_labels import pin_running_services, save_data_labels
 from deploy.apply.jobs import job_refusals
 from deploy.apply.locks import DeploymentLock, SwarmLock, claim, claims_of_others, placement_lock
 from deploy.apply.readiness import add_readiness_checks
-from deploy.apply.recovery import find_templated, is_being_recovered
+from deploy.apply.recovery import find_templated, track_recovery
 from deploy.deployment import specs_of
 from deploy.inspect.anonymous_volumes import specs_to_check
 from deploy.inspect.backups import with_bucket_facts
@@ -92,7 +92,7 @@ def read_initial_facts(
     request = client.request
     return Facts(
         before_recovery=before_recovery,
-        is_recovery=is_being_recovered(client.who, request.name),
+        is_recovery=track_recovery(client.who, request, bool(running)),
         lookups=look_up_tags(tags_to_look_up(request, running), request.registries),
         listening=observe_and_save_listening(client.who, running.values()),
         open_ports=open_ports_of(running.values()),

@@ -41,7 +41,7 @@ PROTECTED_LABEL = f"{PREFIX}protected"
 FORMER_LABEL = f"{PREFIX}former"
 # Swarm label, followed by a stack's name: the stack's volumes and paths that are new since the last recovery.
 NEW_LABEL = f"{PREFIX}new."
-# Swarm label, followed by a stack's name: the swarm's generation at the stack's last successful deployment.
+# Swarm label, followed by a stack's name: the last generation for which the stack needs no recovery.
 RECOVERED_LABEL = f"{PREFIX}recovered."
 # Swarm label, followed by a stack's name: the stack's new data, until a deployment succeeds.
 UNDEPLOYED_LABEL = f"{PREFIX}undeployed."

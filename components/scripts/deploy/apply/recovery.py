@@ -34,16 +34,36 @@ def track_mounts(who: str, request: Request) -> frozenset[str]:
     return frozenset(filter(None, names))
 
 
-def is_being_recovered(who: str, stack: str) -> bool:
-    """Returns whether no deployment of a stack has succeeded since `swarm.generation` was last raised."""
+def is_being_recovered(who: str, request: Request, is_running: bool) -> bool:
+    """Returns whether a stack has run before `swarm.generation` was last raised, and no deployment of it has
+    succeeded since.
+
+    is_running: whether the swarm has services of the stack."""
     generation = noted_generation()
-    return generation > 0 and (
-        labels_of(retry(who, look_at_swarm)["Spec"]).get(RECOVERED_LABEL + stack) != str(generation)
-    )
+    if generation <= 0 or not (is_running or request.was_deployed):
+        return False
+
+    recorded = labels_of(retry(who, look_at_swarm)["Spec"]).get(RECOVERED_LABEL + request.name)
+    if recorded is not None:
+        return int(recorded) < generation
+    if not (is_running and request.was_deployed):
+        # Either the swarm or Pulumi's state is new.
+        return True
+    # Versions up to 0.12.0 record no generation. A recovery deploys the same file again.
+    return len(request.shown) == 2 and request.shown[0] == request.shown[1]
 
 
-def record_recovery(who: str, stack: str) -> None:
-    label_swarm(who, {RECOVERED_LABEL + stack: str(noted_generation())})
+def track_recovery(who: str, request: Request, is_running: bool) -> bool:
+    """Like `is_being_recovered`, and records the answer, so that it holds after a failed attempt."""
+    is_recovery = is_being_recovered(who, request, is_running)
+    if (generation := noted_generation()) > 0:
+        label_swarm(who, {RECOVERED_LABEL + request.name: str(generation - 1 if is_recovery else generation)})
+    return is_recovery
+
+
+def record_generation(who: str, stack: str) -> None:
+    """Records a successful deployment, which ends the stack's recovery."""
+    label_swarm(who, {RECOVERED_LABEL + stack: str(max(0, noted_generation()))})
 
 
 def find_templated(inventory: Inventory, names: Collection[str]) -> None:
