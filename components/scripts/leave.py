@@ -52,7 +52,7 @@ def main(
     # An earlier run may have been cut after it drained the node.
     kept = json.loads(labels_of(seen["Spec"]).get(LEAVING_LABEL, "{}"))
     kept.setdefault("availability", seen["Spec"]["Availability"])
-    if reason := files_in_the_way(node, node_id, leaves_first == "true"):
+    if reason := files_in_the_way(node, node_id, leaves_first == "true", own_host):
         stay(node, node_id, kept, reason)
     # Tasks of other leaving nodes must not move here.
     if kept["availability"] == "active":

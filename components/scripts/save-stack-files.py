@@ -8,7 +8,7 @@ import sys
 
 from client.inspect import poll_stack
 from files.deletion import save_before_deletion
-from files.scan_targets import latest_containers_of, scan_targets_of
+from files.scan_targets import scan_targets_of
 from shared.progress import fail, say
 from shared.service_labels import OWNER_LABEL
 
@@ -17,8 +17,7 @@ def main(stack: str, owner: str, on_failure: str) -> None:
     who = f"stack {stack}"
     swarm = poll_stack(who, stack)[0]
     services = [service for service in swarm.services.values() if service.spec.label(OWNER_LABEL) == owner]
-    latest = latest_containers_of(swarm, services)
-    targets = [target for target in scan_targets_of(swarm, services) if target.container in latest]
+    targets = scan_targets_of(swarm, services)
 
     errors = save_before_deletion(targets, lambda text: say(who, f"warning: {text}"), on_failure == "refuse")
     if errors:

@@ -98,13 +98,13 @@ def run_plan(client: StackClient, lock: DeploymentLock, prepared: Prepared) -> D
     """Runs the plan, while the alerts expect the stack's services to change. Exits the script with an error
     if the deployment fails."""
     request = client.request
-    swarm, facts, plan, images, _ = prepared
+    swarm, facts, plan, images, losses = prepared
     plan = store_job_logins(client, plan, swarm.created_at)
 
     # The services may take that long, and then their URLs.
     seconds = 2 * request.seconds + plan.extra_seconds
     with deploying(client.who, swarm, request.name, plan.services, seconds):
-        deployment = Deployment(client, lock, swarm, facts, plan, images)
+        deployment = Deployment(client, lock, swarm, facts, plan, images, losses.scans)
         if error := deployment.run().error:
             client.console.fail(error)
     return deployment

@@ -19,6 +19,8 @@ from shared.engine import EngineError
 from shared.words import printable
 
 ARCHIVES = Path("/var/backups/digitalocean-swarm")
+# Ends the name of an archive whose files are only guessed to be data. Such an archive keeps no node.
+GUESS_SUFFIX = ".guess.tar"
 # The time limits for all archives of a node. A rollback gets the short limit.
 ARCHIVE_SECONDS = 3600
 QUICK_SECONDS = 5
@@ -47,25 +49,38 @@ def scan_and_save_quickly(targets: Sequence[ScanTarget]) -> list[Scan]:
 
 
 def scan_and_save_replaced(targets: Sequence[ScanTarget]) -> list[Scan]:
-    """Like `scan_and_save_quickly`, but saves nothing of the containers that keep running."""
+    """Like `scan_and_save_quickly`, but saves nothing of the containers that keep running. It saves no
+    guesses either, because they refuse no release, so each release would add an archive."""
     scans = scan(targets)
-    save_findings([result for result in scans if not result.subject.is_live], QUICK_SECONDS)
+    save_findings([result for result in scans if not result.subject.is_live], QUICK_SECONDS, guesses=False)
     return scans
 
 
 def one_for_each_folder(findings: Iterable[FileFinding]) -> list[FileFinding]:
-    """A folder has one archive. Its first finding names a database, if the folder has any."""
+    """A folder has one archive. Its first finding names a database, if the folder has any, and is a guess
+    only if all its findings are."""
     by_folder: dict[str, FileFinding] = {}
-    for finding in findings:
+    for finding in sorted(findings, key=lambda finding: finding.is_guess):
         by_folder.setdefault(finding.folder, finding)
     return list(by_folder.values())
 
 
-def save_findings(scans: Sequence[Scan], seconds: float) -> None:
+def archive_path(target: ScanTarget, finding: FileFinding) -> Path:
+    path = ARCHIVES / archive_name(target, finding.folder)
+    return path.with_suffix(GUESS_SUFFIX) if finding.is_guess else path
+
+
+def save_findings(scans: Sequence[Scan], seconds: float, guesses: bool = True) -> None:
     """Saves the folders of these scans' findings, and gives each finding its `archive` or its `save_error`.
-    Uploads come last, so that they do not use up the time of a database."""
+    Uploads come last, so that they do not use up the time of a database.
+
+    guesses: whether to save the folders that have only guesses too."""
     deadline = time.monotonic() + seconds
-    pending = [(result, finding) for result in scans for finding in one_for_each_folder(result.findings)]
+    pending = [
+        (result, finding)
+        for result in scans
+        for finding in one_for_each_folder(result.findings if guesses else result.evidence)
+    ]
 
     for result, finding in sorted(pending, key=lambda entry: entry[1].kind is Kind.UPLOAD):
         archive = save_error = ""
@@ -88,7 +103,7 @@ def save_folder(target: ScanTarget, finding: FileFinding, seconds: float) -> Pat
     if seconds <= 0:
         raise FilesError("no time is left")
 
-    archive = ARCHIVES / archive_name(target, finding.folder)
+    archive = archive_path(target, finding)
     if finding.is_merged:
         # `docker cp` would add the image's files and all volumes below the common parent.
         parent, name = posixpath.split(finding.folder)
@@ -127,7 +142,7 @@ def describe_archives(scans: Sequence[Scan], may_refuse: bool = True) -> tuple[l
             what = f"a container of {target.service} may be deleted, and contains {describe(finding)}"
             failure = f"{what}. The files could not be saved: {finding.save_error}"
             if not finding.save_error:
-                archive = str(ARCHIVES / archive_name(target, finding.folder))
+                archive = str(archive_path(target, finding))
                 warnings.append(
                     f"{what}. A copy stays on the node until you delete that copy. To download the copy, run"
                     f" {download_archive(target, archive)}"

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from files.archives import ARCHIVES
+from files.archives import ARCHIVES, GUESS_SUFFIX
 from files.scan import Scan, scan_thoroughly
 from files.scan_targets import ScanTarget
 
@@ -11,9 +11,10 @@ from files.scan_targets import ScanTarget
 @dataclass(frozen=True)
 class NodeFiles:
     scans: Sequence[Scan] = ()
-    # The names of the archives that hold the files of former containers.
+    # The names of the archives that hold the files of former containers, without guesses.
     archives: Sequence[str] = ()
 
 
 def files_of_node(targets: Sequence[ScanTarget]) -> NodeFiles:
-    return NodeFiles(scan_thoroughly(targets), sorted(path.name for path in ARCHIVES.glob("*.tar")))
+    names = sorted(path.name for path in ARCHIVES.glob("*.tar") if not path.name.endswith(GUESS_SUFFIX))
+    return NodeFiles(scan_thoroughly(targets), names)

@@ -237,6 +237,13 @@ def test_a_release_that_takes_no_files_announces_no_loss(redis, changes):
     assert [text for text in (*redis.preview(changes), *redis.deployment(changes)) if "files" in text] == []
 
 
+def test_a_disposable_volume_gives_up_the_files_at_its_path(redis):
+    redis.write(DUMP)
+    mount = {"type": "volume", "source": "queue", "target": "/data"}
+    asked = request({"redis": {**service(), "volumes": [mount]}}, volumes={"queue": DISPOSABLE})
+    assert redis.messages(asked)["refusals"] == []
+
+
 def test_fewer_replicas_are_refused_too(redis):
     redis.write(DUMP)
     [refusal] = redis.refusals({"deploy": {"replicas": 0}})
@@ -295,6 +302,29 @@ def test_a_host_path_that_hides_files_is_refused_with_the_way_to_save_them(redis
     [refusal] = redis.refusals(mount)
     assert "docker cp container:/data" in refusal and "add `- " not in refusal
     assert redis.refusals({**mount, **label_in(refusal, "Once you have saved the files")}) == []
+
+
+def test_another_services_volume_that_hides_files_is_refused(redis):
+    other = service("queue", image="other:1")
+    redis.cluster.deploy(request({"redis": service(), "other": other}))
+    redis.write(DUMP)
+    entry = {**service(), "volumes": [{"type": "volume", "source": "queue", "target": "/data"}]}
+    [refusal] = redis.messages(request({"redis": entry, "other": other}))["refusals"]
+    assert "docker cp container:/data" in refusal
+
+    saved = {**entry, **label_in(refusal, "Once you have saved the files")}
+    assert redis.messages(request({"redis": saved, "other": other}))["refusals"] == []
+
+
+def test_a_rollback_that_deletes_containers_says_how_to_download_large_files(redis):
+    redis.write(DUMP)
+    swarm = redis.cluster.swarm
+    spec = swarm.services["shop_redis"].spec
+    plan = redis.cluster.plan(request({"redis": service(replicas=0)}))
+    stack = Mock(swarm=swarm, console=Mock(mask=str))
+    [warning] = lost_file_warnings(stack, Mock(plan=replace(plan, kind=Kind.ROLLBACK)))
+    assert f"scales {spec.name} down" in warning
+    assert "Larger files are lost" in warning and "docker cp container:/data" in warning
 
 
 def test_a_new_volume_at_a_link_to_the_files_is_no_loss(redis, monkeypatch):

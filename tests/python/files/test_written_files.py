@@ -15,7 +15,7 @@ import pytest
 from helpers.container_files import PNG, SQLITE, SUBJECT, save
 
 from client.parse import iso_time
-from files import UnsupportedStorageError, archives, layers, node_update, transfer
+from files import UnsupportedStorageError, archives, layers, node_removal, node_update, transfer
 from files.advice import archive_name, download, unchecked, warnings_of
 from files.scan import scan, scans_of
 from model.shadowed import Source
@@ -262,6 +262,25 @@ def test_only_a_replaced_container_gets_an_archive(found, monkeypatch):
     [warning] = warnings_of(archives.scan_and_save_replaced([replace(SUBJECT, is_live=False)]))
     [archive] = archives.ARCHIVES.iterdir()
     assert archive.read_text() == "c0ffee:/app/state\n" and f"sudo cat {archive}" in warning.fix
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="needs timeout")
+@pytest.mark.usefixtures("docker")
+def test_a_guess_neither_fills_a_node_nor_keeps_it(found, monkeypatch):
+    found({"app/exports/report.csv": b"a,b"})
+    monkeypatch.setattr(archives, "QUICK_SECONDS", 600)
+    monkeypatch.setattr(node_removal, "ARCHIVES", archives.ARCHIVES)
+    [warning] = warnings_of(archives.scan_and_save_replaced([replace(SUBJECT, is_live=False)]))
+    assert "docker cp" in warning.fix and not archives.ARCHIVES.exists()
+
+    [text], _ = archives.describe_archives(archives.scan_and_save([SUBJECT]))
+    [archive] = archives.ARCHIVES.iterdir()
+    assert f"sudo cat {archive}" in text
+    assert node_removal.files_of_node([]).archives == []
+
+    found({"app/exports/z": PNG})
+    archives.scan_and_save([SUBJECT])
+    assert node_removal.files_of_node([]).archives == [archive_name(SUBJECT, "/app/exports")]
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="needs timeout")

@@ -8,9 +8,10 @@ from client.inspect import poll_stack
 from deploy.model.request import Request
 from deploy.plan.operations import Action, Kind, Plan
 from deploy.plan.outages import IF_REBUILT
+from deploy.plan.shadowed import is_volume_of_others
 from files.across_nodes import QUICK_START_SECONDS, scan_nodes
-from files.advice import describe, unchecked, warnings_of
-from files.archives import ARCHIVES
+from files.advice import describe, download, unchecked, warnings_of
+from files.archives import ARCHIVES, one_for_each_folder
 from files.refusal import refusal_lines
 from files.scan import Scan, scan, scan_thoroughly
 from files.scan_targets import ScanTarget, has_no_data, mounted_paths, scan_targets_of
@@ -149,20 +150,33 @@ class Losses:
             yield f"{IF_REBUILT}this release will be refused. It would drop files {self.explain(name)}"
 
         change = "this release" if self.plan.kind is Kind.UP else "this rollback"
-        saves = f"saves its files outside volumes in {ARCHIVES}"
-        if self.plan.kind is not Kind.UP:
-            saves += " if that takes only a few seconds"
         for warning in warnings_of(
             [result for result in self.scans if result.subject.service not in refused]
         ):
             name = warning.target.service
             if name in self.plan.removals:
-                yield f"{change} removes {name}, and {saves}"
+                yield f"{change} removes {name}, and {self.how_files_are_saved(name)}"
             elif name in scaled_down_services(self.swarm, self.plan):
-                yield f"{change} scales {name} down, and {saves}"
+                yield f"{change} scales {name} down, and {self.how_files_are_saved(name)}"
             else:
                 condition = IF_REBUILT if name in uncertain else ""
                 yield f"{condition}{change} drops files: {warning.what}. {warning.fix}"
+
+    def how_files_are_saved(self, name: str) -> str:
+        """Returns the end of the warning for a service whose containers the plan deletes."""
+        saves = f"saves its files outside volumes in {ARCHIVES}"
+        if self.plan.kind is Kind.UP:
+            return saves
+
+        downloads = " and ".join(
+            download(result.subject, finding.folder)
+            for result in self.scans_of(name)
+            for finding in one_for_each_folder(result.findings)
+        )
+        return printable(
+            f"{saves} if that takes only a few seconds. Larger files are lost, unless you first run"
+            f" {downloads}"
+        )
 
     def notes(self) -> list[str]:
         """Says where the search was incomplete, so that a missing warning is no assurance."""
@@ -185,7 +199,11 @@ def find_losses(
     for target in scan_targets_of(swarm, [*services, *others]):
         if target.is_live:
             planned = with_planned_labels(target, plan)
-            copied = [source.path for source in plan.sources_to_read if source.service == target.service]
+            copied = [
+                source.path
+                for source in plan.sources_to_read
+                if source.service == target.service and not is_volume_of_others(swarm, source)
+            ]
             targets.append(replace(planned, ignored=[*planned.ignored, *copied]))
 
     if is_quick:

@@ -23,6 +23,7 @@ WITHOUT_PAUSE = (
     "For uploads, leave out `docker pause`, so that the site stays up. The deployment then prints the"
     " commands that add the files of all containers."
 )
+LABEL_AFTER_IMPORT = "After the import, add the label below, because the container still has the files."
 
 
 def sources_to_read(swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[Source]:
@@ -41,6 +42,12 @@ def sources_to_read(swarm: Swarm, drafts: Sequence[Draft]) -> Iterator[Source]:
                     is_moved = path != mount.path
                     image = "" if is_moved else spec.template.image
                     yield Source(mount.source, draft.name, *place, is_moved=is_moved, image=image)
+
+
+def is_volume_of_others(swarm: Swarm, source: Source) -> bool:
+    """Returns whether only other services mount a source's volume. Nothing is copied into such a volume."""
+    users = {user.name for user in swarm.users(source.volume)}
+    return bool(users) and source.service not in users
 
 
 def paths_to_keep(old: TaskTemplate, spec: ServiceSpec) -> Iterator[tuple[Mount, str]]:
@@ -171,6 +178,7 @@ def manual_copy_instructions(
         " up`. So that no write is lost, the container stays paused until then, or until `docker unpause`:",
         *(f"  {import_command(swarm, files.source, targets)}" for files in shadowed),
         *([WITHOUT_PAUSE] if shadowed[1:] else []),
+        *([LABEL_AFTER_IMPORT] if is_volume_of_others(swarm, shadowed[0].source) else []),
     ]
     return "\n    ".join(lines)
 

@@ -1,7 +1,7 @@
 """Saves the databases and uploads that a deployment takes from a service, and warns of those that it leaves
 outside volumes."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Optional
 
 from deploy.apply.monitor import Monitor
@@ -14,7 +14,7 @@ from files.advice import unchecked, warnings_of
 from files.archives import scan_and_save_replaced
 from files.deletion import save_before_deletion
 from files.kinds import Kind as FileKind
-from files.scan import scan
+from files.scan import Scan, scan
 from files.scan_targets import ScanTarget, latest_containers_of, scan_targets_of
 from model.spec import ServiceSpec
 from model.swarm import Swarm
@@ -39,16 +39,22 @@ class WrittenFiles:
     def scan_targets(self) -> list[ScanTarget]:
         return [target for target in self.all_targets() if target.container not in self.previously_replaced]
 
-    def archive_before_deletion(self, is_recovery: bool) -> list[str]:
+    def archive_before_deletion(self, is_recovery: bool, earlier: Sequence[Scan]) -> list[str]:
         """Archives the files of the containers that the plan deletes instead of keeping them stopped. In a
-        release, returns an error for each archive that fails. Nothing stops a command or a recovery."""
+        release, returns an error for each archive that fails. Nothing stops a command or a recovery.
+
+        earlier: as for `save_before_deletion`."""
         changed = [service for service in self.plan.services.values() if service.action.changes_tasks]
         changes = {**dict.fromkeys(self.plan.removals), **{service.name: service.spec for service in changed}}
         targets = [with_planned_labels(target, self.plan) for target in self.deleted_by(changes)]
 
         is_up = self.plan.kind is Kind.UP
         return save_before_deletion(
-            targets, self.console.warn, may_refuse=is_up and not is_recovery, is_quick=not is_up
+            targets,
+            self.console.warn,
+            may_refuse=is_up and not is_recovery,
+            is_quick=not is_up,
+            earlier=earlier,
         )
 
     def archive_before_rollback(self, fallback: Mapping[str, ServiceSpec]) -> None:
@@ -62,11 +68,12 @@ class WrittenFiles:
 
     def deleted_by(self, changes: Mapping[str, Optional[ServiceSpec]]) -> list[ScanTarget]:
         """Returns the containers that the swarm may delete when services get these specs. A service that is
-        removed has None."""
+        removed has None, and also loses the containers that were replaced earlier."""
         return [
             target
-            for target in self.scan_targets()
+            for target in self.all_targets()
             if target.service in changes
+            and (changes[target.service] is None or target.container not in self.previously_replaced)
             and self.loses_containers(self.monitor.services[target.service].spec, changes[target.service])
         ]
 
