@@ -62,7 +62,7 @@ test("the CLI and the program read the same values from each spelling of valid s
       const values = { ...FOREIGN, ...Object.fromEntries(own) };
 
       expect(await settingsInCli(values, "config.json")).toEqual(meant);
-      expect(await settingsInProgram(values)).toEqual({ name: "swarm", ...meant });
+      expect(await settingsInProgram(values)).toEqual({ name: "swarm", ignored: [], ...meant });
     }),
     sampling(),
   );

@@ -62,8 +62,9 @@ describe("x-remove", () => {
     ["x-remove: { ports: [{ published: 1 }] }", "needs a `target`"],
     ["x-remov: {}", "did you mean x-remove?"],
   ])("%s is reported", (override, text) => {
-    const { errors, warnings } = merged("", override);
-    expect([...errors, ...warnings]).toEqual([expect.stringContaining(text)]);
+    const { errors, warnings, hazards } = merged("", override);
+    const messages = [...errors, ...warnings, ...hazards.map(({ reason }) => reason)];
+    expect(messages).toEqual([expect.stringContaining(text)]);
   });
 });
 
