@@ -42,7 +42,8 @@ UNIT
   [[ $was_there && $timer == "$(<"$UNITS/$unit.timer")" ]] || echo "$timer" >"$UNITS/$unit.timer"
   [[ ! $was_there ]] || systemctl daemon-reload
   enable_unit "$unit.timer" timers
-  systemctl restart "$unit.timer"
+  # systemd remembers a failed service whose file was deleted, and sees its new file only after a reload.
+  systemctl restart "$unit.timer" 2>/dev/null || { systemctl daemon-reload && systemctl restart "$unit.timer"; }
 }
 
 # stop_timer NAME [MESSAGE]: removes the timer and its input file. Prints MESSAGE if either existed.
