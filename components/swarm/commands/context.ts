@@ -94,7 +94,10 @@ export class SwarmContext {
   private readonly copies: ReadonlyMap<SwarmNode, Copies>;
   private readonly copiesOfManagers: Copies;
   /** The triggers of each node's upload, in the program and in the state. */
-  private readonly uploadTriggers = new Map<SwarmNode, Record<"wanted" | "applied", unknown>>();
+  private readonly uploadTriggers = new Map<
+    SwarmNode,
+    Record<"wanted" | "applied", pulumi.Input<pulumi.Input<string>[] | undefined>>
+  >();
 
   /**
    * Prepares the SSH connections to the swarm's hosts, and registers the uploads of the scripts.

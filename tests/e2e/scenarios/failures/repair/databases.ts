@@ -64,7 +64,9 @@ async function create(cluster: Cluster, node: string): Promise<void> {
 
   world.selection.setup.config = {};
   // Nothing can build the image again afterwards.
-  await Outside.with(world, async ({ env }) => void (await cluster.deploy(config, { env })));
+  await Outside.with(world, async ({ env }) => {
+    await cluster.deploy(config, { env });
+  });
   for (const service of Object.values(DATA)) await write(world, service);
   await cluster.becomesClean();
   world.selection.setup.isSpoiled = false;
