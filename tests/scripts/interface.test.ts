@@ -191,6 +191,7 @@ const OTHERS = [
   "repair-node",
   "report-containers",
   "save-files",
+  "save-stack-files",
   "report-swarm",
   "restore-backup",
   "take-backup",

@@ -225,7 +225,9 @@ test("a manager whose `/info` is slow is waiting for a leader, and is not overlo
   fake.write("manager-2/info-seconds", "20");
   const text = said(await status());
   expect(text).toMatch(/manager-2 is waiting for a leader/);
-  expect(text).not.toMatch(/overloaded|reboot|restart/i);
+  expect(text).not.toMatch(/overloaded|reboot/i);
+  // A restart is only the step after the wait.
+  expect(text.split("If the problem remains")[0]).toMatch(/^(?!.*restart).*Wait that long/is);
 }, 110_000);
 
 test.each([

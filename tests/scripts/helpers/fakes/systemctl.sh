@@ -16,7 +16,7 @@ case "$1 ${!#}" in
     done
     ;;
   "stop docker.service") [[ ! -e $FAKE/damaged ]] || rm -f "$FAKE/active" ;;
-  "is-enabled docker.service") cat "$FAKE/unit-state" 2>/dev/null ;;
+  "is-enabled docker.service") [[ ! -e $FAKE/unit-state ]] || cat "$FAKE/unit-state" ;;
   "show docker.service") cat "$FAKE/started" ;;
   # One that has not been started is not loaded.
   "reset-failed docker.service") rm "$FAKE/starts" ;;
