@@ -19,6 +19,7 @@ from deploy.plan.drafts import Draft
 from deploy.plan.operations import PlanWarning, Role
 from deploy.plan.placement_checks import start_empty_advice
 from deploy.plan.recovery import is_as_last_deployed, is_recovery
+from model.spec import ServiceSpec
 from model.swarm import titles
 from model.volume import Volume
 from model.volume_templates import is_template
@@ -78,7 +79,7 @@ class ReplicaRules:
             " replicas can share these files, as an application shares its uploads, add the label"
             f" `{ROLE_LABEL}: application` to the service's `deploy.labels`. {IF_A_CACHE}",
             self.decided.services[draft.name].may_be_worker
-            or (before is not None and before.replicas > 1 and before.persistent.issuperset(names)),
+            or (before is not None and before.replicas > 1 and written_by(before).issuperset(names)),
         )
 
     def overlap_breaches(self, draft: Draft) -> Iterator[Breach]:
@@ -95,7 +96,7 @@ class ReplicaRules:
             f" uploads, add the label `{ROLE_LABEL}: application` to the service's `deploy.labels`."
             f" {IF_A_CACHE}",
             self.decided.services[draft.name].may_be_worker
-            or (before is not None and before.starts_first and before.persistent.issuperset(names)),
+            or (before is not None and before.starts_first and written_by(before).issuperset(names)),
         )
 
     def database_files(self, draft: Draft) -> Sequence[str]:
@@ -108,7 +109,11 @@ class ReplicaRules:
         swarm = self.decided.swarm
         names = self.decided.placement.spread[draft.key]
         before = draft.running.spec if draft.running else None
-        was_spread = before is not None and before.replicas > 1 and not before.is_pinned
+
+        def was_spread(name: str) -> bool:
+            if before is None or before.replicas < 2 or before.is_pinned:
+                return False
+            return keeps_access(draft, name) or name in written_by(before)
 
         setting = "max_replicas_per_node" if draft.spec.needs_several_nodes else "preferences"
         fix = (
@@ -122,7 +127,7 @@ class ReplicaRules:
             draft,
             f"services.{draft.key}: `deploy.placement.{setting}` spreads its replicas, and each node has its"
             f" own copy of {', '.join(names)}, which begins empty.{copies} {fix}. {IF_A_CACHE}",
-            all(name in swarm.may_be_deleted or (was_spread and keeps_access(draft, name)) for name in names),
+            all(name in swarm.may_be_deleted or was_spread(name) for name in names),
         )
 
     def global_breaches(self, draft: Draft) -> Iterator[Breach]:
@@ -156,3 +161,9 @@ class ReplicaRules:
         others = (user.spec for user in decided.swarm.users(name) if user.spec.stack != decided.request.name)
         specs = (*others, *(draft.spec for draft in decided.drafts))
         return any(name in spec.data and not spec.mode.is_global for spec in specs)
+
+
+def written_by(spec: ServiceSpec) -> frozenset[str]:
+    """Returns the places to which a service writes. A running service loses nothing by no longer being
+    disposable, so its disposable files count too."""
+    return spec.persistent | spec.disposable

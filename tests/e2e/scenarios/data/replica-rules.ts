@@ -6,7 +6,7 @@ import { advised, DirectStack, THREE_NODES } from "../../clients/direct-stack";
 import { must } from "../../faults/fault";
 import { exported } from "../../fixtures/data";
 import { Storage } from "../../fixtures/storage";
-import { APPLICATION, mounting, onNode } from "../../fixtures/workloads";
+import { APPLICATION, mounting, onNode, sleeper } from "../../fixtures/workloads";
 import { ofItsOwnCluster } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { workers } from "../cluster/configs";
@@ -47,14 +47,19 @@ export async function secondServer(stack: DirectStack): Promise<void> {
   const log = await stack.refuses(fileOf({ replicas: 2 }), /its 2 replicas write to the same files/);
 
   await stack.deploy(fileOf({ replicas: Number(advised(log, /Set `deploy.replicas: (\d)`/)) }));
-  await stack.deploy(fileOf({ replicas: 2, labels: advisedLabel(log) }));
+  const withWeb = ({ services, volumes }: ReturnType<typeof fileOf>, VERSION: number) => ({
+    services: { ...services, web: sleeper({ environment: { VERSION } }) },
+    volumes,
+  });
+  await stack.deploy(withWeb(fileOf({ replicas: 2, labels: advisedLabel(log) }), 1));
   assert.deepEqual(await stack.execInAll("db", READ), ["orders", "orders"]);
 
   // Without the label, the running service is what earlier versions have deployed.
-  const hotfix = await stack.deploy(fileOf({ replicas: 2 }, "rows:/data", { environment: { VERSION: 2 } }));
+  const hotfix = await stack.deploy(withWeb(fileOf({ replicas: 2 }), 2));
   assert.match(hotfix, /warning: services.db: may be a database/);
   await command(stack.world, `rollback ${stack.name} --yes`);
-  assert.deepEqual(await stack.execInAll("db", `echo $VERSION $(${READ})`), ["orders", "orders"]);
+  assert.equal(await stack.exec("web", "echo $VERSION"), "1");
+  assert.deepEqual(await stack.execInAll("db", READ), ["orders", "orders"]);
 }
 
 export async function spreadReplicas(stack: DirectStack): Promise<void> {

@@ -200,3 +200,12 @@ def test_delete_data_allows_empty_copies():
     cluster = with_data()
     cluster.may_be_deleted = frozenset({"shop_rows"})
     assert cluster.plan(request({"db": service("rows", replicas=2, deploy=LIMITED)})).refusals == []
+
+
+@pytest.mark.parametrize(("entry", "reason"), BREACHES)
+def test_running_replicas_may_stop_being_disposable(entry, reason):
+    cluster = Cluster()
+    cluster.deploy(request({"db": {**entry, "labels": DISPOSABLE}}))
+    plan = cluster.plan(request({"db": entry}))
+    assert plan.refusals == []
+    assert reason in said(plan)
