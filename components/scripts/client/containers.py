@@ -15,6 +15,8 @@ from model.sockets import Socket, open_ports, parse_sockets
 from shared.engine import EngineError, Json, ask
 from shared.service_labels import STACK_LABEL
 
+# On a temporary container that never starts. shared/engine.sh has the same label.
+CHECK_LABEL = "digitalocean-swarm.check"
 PROC = Path(os.environ.get("PROC", "/proc"))
 NOT_FOUND = 404
 DEFAULT_RETRIES = 3

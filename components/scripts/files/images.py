@@ -8,9 +8,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from functools import partial
 
+from client.containers import CHECK_LABEL
 from files import FilesError
 from shared.engine import ask
-from shared.service_labels import CHECK_LABEL
 
 COPY_SECONDS = 20
 # How many of the changed files are compared with the volume's.

@@ -8,8 +8,9 @@ agent only if its spec shows that.
 import posixpath
 import re
 
+from model.label_lists import declared_role_of
 from shared.engine import Json
-from shared.service_labels import OWNER_LABEL, ROUTES_LABEL, declared_role_of
+from shared.service_labels import OWNER_LABEL, ROUTES_LABEL
 
 # The host paths through which a program watches its node, or the node's containers.
 WATCHED_PATHS = re.compile(

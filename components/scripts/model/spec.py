@@ -9,6 +9,7 @@ from functools import cached_property
 from typing import Optional
 
 from model import labels as data_labels
+from model.label_lists import declared_role_of, listed_in
 from model.mounts import (
     data_of,
     disposable_of,
@@ -32,9 +33,7 @@ from shared.service_labels import (
     RUN_LABEL,
     SCALE_LABEL,
     STACK_LABEL,
-    declared_role_of,
     is_off,
-    listed_in,
 )
 
 NANOSECONDS = 10**9

@@ -7,10 +7,10 @@ from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
+from client.containers import CHECK_LABEL
 from repair import RepairError
 from shared.engine import Json
 from shared.progress import WAIT_SECONDS, wait_until
-from shared.service_labels import CHECK_LABEL
 
 TASK_LABEL = "com.docker.swarm.task.id"
 PROC = Path(os.environ.get("PROC", "/proc"))

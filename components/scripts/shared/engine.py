@@ -43,15 +43,10 @@ class Updates:
 
 
 def ask(
-    method: str,
-    path: str,
-    body: Optional[Json] = None,
-    headers: Optional[Json] = None,
-    at: str = "",
-    **query: Any,
+    method: str, path: str, body: Optional[Json] = None, headers: Optional[Json] = None, at: str = "",
+    **query: Any
 ) -> Any:
-    """Returns the engine's answer. A path without a version uses the newest API of the engine.
-    at: the socket of another engine than the host's."""
+    """Returns the engine's answer. A path without a version uses the newest API. at: another socket."""
     if not Updates.are_allowed and re.fullmatch(r"/(swarm|(nodes|services)/[^/]+)/update", path):
         raise RuntimeError(f"{path} was requested while the command may still be refused. This is a bug")
     content = b"" if body is None else json.dumps(body).encode()

@@ -1,10 +1,6 @@
 """The labels that a deployment puts on services. Running swarms already have these labels, so the meaning of
 a key must never change."""
 
-import posixpath
-
-from shared.engine import Json
-
 # Docker's own labels: the stack's name, which is on every object of the stack, and the image with its digest.
 STACK_LABEL = "com.docker.stack.namespace"
 DOCKER_IMAGE_LABEL = "com.docker.stack.image"
@@ -49,8 +45,7 @@ IGNORE_FILES_LABEL = "digitalocean-swarm.ignore-files"
 MOVE_FILES_LABEL = "digitalocean-swarm.move-files"
 # While the service waits for copies of its files: their sources as JSON. See deploy/apply/shadowed.py.
 COPYING_LABEL = "digitalocean-swarm.copying"
-# Set by users to `application` or `database`: whether a rollback gives the service its old image, and
-# whether its replicas may share their files.
+# Set by users to `application` or `database`: decides the service's rollbacks and replicas.
 ROLE_LABEL = "digitalocean-swarm.role"
 # Set by users to `false`: the service need not listen on a port, although it has done so.
 LISTENS_LABEL = "digitalocean-swarm.listens"
@@ -86,24 +81,8 @@ LOGIN_LABEL = "digitalocean-swarm.job-login"
 RUN_LABEL = "digitalocean-swarm.run-of"
 # On the temporary objects of nodes/: the ID of the manager that asks, and that of its process.
 CALLER_LABEL = "digitalocean-swarm.asked-by"
-# On a temporary container that never starts. shared/engine.sh has the same label.
-CHECK_LABEL = "digitalocean-swarm.check"
 
 
 def is_off(value: str) -> bool:
     """Returns whether a user has set a boolean label to false."""
     return value.strip().lower() in ("false", "no", "off", "0")
-
-
-def listed_in(spec: Json, key: str) -> list[str]:
-    """Returns the comma-separated names or paths in the label `key`, from both the service's and the
-    container's labels. Paths are normalized."""
-    container = spec["TaskTemplate"].get("ContainerSpec") or {}
-    values = ((labelled.get("Labels") or {}).get(key, "") for labelled in (spec, container))
-    entries = (entry.strip() for value in values for entry in value.split(","))
-    return [posixpath.normpath(entry) for entry in entries if entry]
-
-
-def declared_role_of(spec: Json) -> str:
-    """Returns `application`, `database`, or an empty string."""
-    return next(iter(listed_in(spec, ROLE_LABEL)), "").lower()
