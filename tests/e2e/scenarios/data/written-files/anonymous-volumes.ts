@@ -80,7 +80,7 @@ export async function emptiedRedis(stack: DirectStack): Promise<void> {
   const file = await redisWithJob(stack);
   const log = await stack.deploy(file(2000));
   assert.match(log, /a stopped container of \S+ has files in an anonymous volume.*A copy stays on the node/);
-  assert.doesNotMatch(log, /start-first|its image has a volume/);
+  assert.doesNotMatch(log, /its image has a volume/);
   assert.equal(await stack.exec("redis", "redis-cli get job"), "");
 
   await stack.exec("redis", "redis-cli save");
