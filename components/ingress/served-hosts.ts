@@ -2,7 +2,7 @@
 import { printable } from "../common/advice";
 import { reasonOf } from "../common/errors";
 import { lastServed } from "../last-state/ingress";
-import { ROUTES_LABEL } from "../network/ingress";
+import { ROUTES_LABEL, UNAVAILABLE_LABEL } from "../network/ingress";
 import { type Login, RemoteProgram } from "../ssh/remote-program";
 import { surroundings } from "../surroundings/surroundings";
 
@@ -46,6 +46,9 @@ async function labelsOfServices(login: Login): Promise<(Labels | null)[]> {
 
 /** Returns the host names in a service's `x-ports`, and in the Traefik rules that the user has written. */
 export function hostsIn(labels: Labels): string[] {
+  // That service only repeats the rules of other services, and still has them after `docker stack rm`.
+  if (UNAVAILABLE_LABEL in labels) return [];
+
   const routed = labels[ROUTES_LABEL]?.split(" ").map(hostOf) ?? [];
   const inRules = Object.entries(labels)
     .filter(([key]) => /^traefik\.\w+\.routers\.[^.]+\.rule$/i.test(key))

@@ -14,6 +14,8 @@ export const INGRESS_LABEL = "digitalocean-swarm.ingress";
 export const ADDRESS_LABEL = `${INGRESS_LABEL}.address`;
 /** The service label that contains the service's URLs, without the scheme and separated by spaces. */
 export const ROUTES_LABEL = "digitalocean-swarm.routes";
+/** The label of the service that answers with 503 for the routes of services without a running task. */
+export const UNAVAILABLE_LABEL = "digitalocean-swarm.unavailable";
 
 /**
  * Returns whether the text is a lower case hostname. Such a name contains no character that is special in a Traefik

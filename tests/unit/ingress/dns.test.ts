@@ -177,3 +177,11 @@ test("a service serves the names in its `x-ports` and in its own Traefik rules",
     "docs.example.org",
   ]);
 });
+
+test("the service that answers with 503 serves no name, because it keeps the rules of a removed stack", () => {
+  const labels = {
+    "digitalocean-swarm.unavailable": "true",
+    "traefik.http.routers.blog.rule": "Host(`blog.example.net`)",
+  };
+  expect(served.hostsIn(labels)).toEqual([]);
+});
