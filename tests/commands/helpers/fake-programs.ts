@@ -1,6 +1,14 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
@@ -67,6 +75,9 @@ export class FakePrograms {
   public remove(): void {
     process.chdir(this.before.cwd);
     process.env.PATH = this.before.path;
-    rmSync(this.dir, { recursive: true, force: true });
+    // A command that fails does not wait for its other logins. Those must not create a file during the removal.
+    const removed = `${this.dir}-removed`;
+    renameSync(this.dir, removed);
+    rmSync(removed, { recursive: true });
   }
 }
