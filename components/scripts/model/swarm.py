@@ -153,10 +153,8 @@ class Swarm:
     data_path_port: int = 4789
     # Whether the nodes have the tunnel for encrypted networks.
     has_tunnel: bool = False
-    # Whether the nodes are the droplets of a SwarmCluster, and whether its `swarm.generation` was ever
-    # raised. Both are inspected only for the planner.
+    # Whether the nodes are the droplets of a SwarmCluster. This is inspected only for the planner.
     has_cloud_firewall: bool = False
-    was_recovered: bool = False
     # How many tasks of a replica the swarm keeps, with their containers. Negative for all.
     task_history: int = 5
     # When the swarm was created, in the engine's timestamp format.

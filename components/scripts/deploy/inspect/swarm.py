@@ -8,7 +8,6 @@ from client.inspect import has_cloud_firewall, inspect_networks, list_objects
 from deploy.model.request import CONTENT_KINDS, Request
 from images import PORT, store
 from model.swarm import ContentKind, Swarm
-from shared.swarm import noted_generation
 
 # components/network/ports.ts has the same number.
 TUNNEL_PORT = 7949
@@ -22,7 +21,6 @@ def inspect_for_plan(who: str, swarm: Swarm, request: Request) -> Swarm:
         external_contents={kind: external_contents(who, request, kind) for kind in CONTENT_KINDS},
         reserved_ports=reserved_ports(swarm),
         has_cloud_firewall=has_cloud_firewall(),
-        was_recovered=noted_generation() > 0,
     )
 
 

@@ -133,7 +133,7 @@ def decide(request: Request, swarm: Swarm, facts: Facts, fallback: Sequence[Serv
         placement=placement,
         services=services,
         networks=networks,
-        encryption=check_encryption(request, swarm, facts),
+        encryption=check_encryption(request, swarm, facts.is_recovery),
         lost=lost_data(swarm, drafts, facts),
         new=new_data(swarm, drafts, facts),
         copies=copies,

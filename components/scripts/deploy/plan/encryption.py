@@ -4,7 +4,6 @@ passes DigitalOcean's firewall only in the tunnel of `swarm.encryptedOverlays`."
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from deploy.model.facts import Facts
 from deploy.model.request import Request
 from deploy.plan.networks import wanted_networks
 from deploy.plan.operations import PlanWarning
@@ -21,7 +20,7 @@ class EncryptionCheck:
     warnings: Sequence[PlanWarning] = ()
 
 
-def check_encryption(request: Request, swarm: Swarm, facts: Facts) -> EncryptionCheck:
+def check_encryption(request: Request, swarm: Swarm, is_recovery: bool) -> EncryptionCheck:
     """Refuses each new encrypted network that would carry nothing between the nodes. Only warns about an
     encrypted network with which the stack may work."""
     networks = {} if swarm.has_tunnel else encrypted_networks(request, swarm)
@@ -29,7 +28,6 @@ def check_encryption(request: Request, swarm: Swarm, facts: Facts) -> Encryption
         return EncryptionCheck()
 
     has_several_nodes = sum(not node.is_retiring for node in swarm.nodes) > 1
-    is_recovery = swarm.was_recovered and request.was_deployed and facts.live is None
     deployed = set(deployed_network_names(request, swarm))
 
     refusals = []

@@ -7,7 +7,6 @@ from helpers.cluster import Cluster, request, service
 
 from checks import swarm as checks
 from deploy.model.facts import Facts
-from deploy.plan.encryption import check_encryption
 from deploy.plan.networks import MTU_OPTION
 from deploy.plan.planner import plan_deployment
 from model.labels import RETIRING_LABEL
@@ -29,8 +28,9 @@ def cluster_of(size=2):
     return cluster
 
 
-def plan_on(cluster, asked, **swarm):
-    return plan_deployment(asked, replace(cluster.swarm, **{"has_cloud_firewall": True, **swarm}), Facts())
+def plan_on(cluster, asked, is_recovery=False, **swarm):
+    facts = Facts(is_recovery=is_recovery)
+    return plan_deployment(asked, replace(cluster.swarm, **{"has_cloud_firewall": True, **swarm}), facts)
 
 
 def verdict(cluster, asked, **swarm):
@@ -50,7 +50,6 @@ def verdict(cluster, asked, **swarm):
         (2, {"has_tunnel": True}, "accepted"),
         (1, {}, "warned"),
         (2, {"has_cloud_firewall": False}, "warned"),
-        (2, {"was_recovered": True}, "refused"),
     ],
 )
 def test_a_new_encrypted_network(declared, size, swarm, expected):
@@ -83,13 +82,10 @@ def test_a_network_that_the_stack_already_has_gets_a_warning(declared):
     assert verdict(cluster, with_network({**ENCRYPTED, "name": "another"})) == "refused"
 
 
-def test_a_recovery_ends_with_the_first_release_of_the_stack():
+def test_a_recovery_is_not_refused():
     asked = with_network(ENCRYPTED, was_deployed=True)
     assert verdict(cluster_of(), asked) == "refused"
-    assert verdict(cluster_of(), asked, was_recovered=True) == "warned"
-
-    swarm = replace(cluster_of().swarm, has_cloud_firewall=True, was_recovered=True)
-    assert check_encryption(asked, swarm, Facts(live=object())).refusals
+    assert verdict(cluster_of(), asked, is_recovery=True) == "warned"
 
 
 @pytest.mark.parametrize(
