@@ -2,17 +2,14 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { reasonOf, UserError } from "../common/errors";
 import type { LastSwarm } from "../last-state/swarm";
-import { type Login, RemoteProgram } from "../ssh/remote-program";
+import { queryDocker } from "../ssh/docker-query";
+import type { Login } from "../ssh/remote-program";
 import type { Wanted } from "./wanted";
 
-/**
- * Prints the swarm's overlay networks as one line of JSON. `docker node ls` comes first, because the other commands do not
- * fail without a leader.
- */
+/** `docker node ls` comes first, because the other commands do not fail without a leader. */
 const LIST_NETWORKS = `docker node ls --quiet >/dev/null &&
   ids=$(docker network ls --quiet --filter driver=overlay) &&
-  networks=$(echo $ids | xargs -r docker network inspect) &&
-  printf '{"networks": %s}' "\${networks:-[]}" | tr -d '\\n' && echo`;
+  { [ -z "$ids" ] || docker network inspect --format '{{json .}}' $ids; }`;
 const SECONDS = 60;
 
 interface EngineNetwork {
@@ -45,14 +42,13 @@ export async function refuseToCutEncryptedNetworks(
 
 /** Returns the names of the swarm's encrypted networks. Docker ignores the value of the option `encrypted`. */
 async function encryptedNetworks(login: Login): Promise<string[]> {
-  const program = new RemoteProgram(login, LIST_NETWORKS);
-  try {
-    const { networks } = await program.response<{ networks: EngineNetwork[] }>(SECONDS);
-    return networks
-      .filter(({ Options }) => Options?.encrypted !== undefined)
-      .map(({ Name }) => Name)
-      .sort();
-  } finally {
-    program.close();
-  }
+  const { networks } = await queryDocker<{ networks: EngineNetwork[] }>(
+    login,
+    { networks: LIST_NETWORKS },
+    SECONDS,
+  );
+  return networks
+    .filter(({ Options }) => Options?.encrypted !== undefined)
+    .map(({ Name }) => Name)
+    .sort();
 }

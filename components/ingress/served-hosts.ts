@@ -3,11 +3,11 @@ import { printable } from "../common/advice";
 import { reasonOf } from "../common/errors";
 import { lastServed } from "../last-state/ingress";
 import { ROUTES_LABEL, UNAVAILABLE_LABEL } from "../network/ingress";
-import { type Login, RemoteProgram } from "../ssh/remote-program";
+import { queryDocker } from "../ssh/docker-query";
 import { surroundings } from "../surroundings/surroundings";
 
 const QUERY_SECONDS = 20;
-const LIST_LABELS = `ids=$(timeout 30 docker service ls --quiet) && all=$([ -z "$ids" ] || timeout 30 docker service inspect --format '{{json .Spec.Labels}}' $ids) && printf '{"services":[%s]}\\n' "$(printf %s "$all" | paste -sd, -)"`;
+const LIST_LABELS = `ids=$(docker service ls --quiet) && { [ -z "$ids" ] || docker service inspect --format '{{json .Spec.Labels}}' $ids; }`;
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -28,19 +28,14 @@ export async function servedHosts(ingress: string): Promise<ServedHosts> {
   if (!login || !surroundings().makesOptionalRequests) return { hosts };
 
   try {
-    const services = await labelsOfServices(login);
+    const { services } = await queryDocker<{ services: (Labels | null)[] }>(
+      login,
+      { services: LIST_LABELS },
+      QUERY_SECONDS,
+    );
     return { hosts: [...hosts, ...services.flatMap(labels => hostsIn(labels ?? {}))] };
   } catch (error) {
     return { hosts, failure: printable(reasonOf(error)) };
-  }
-}
-
-async function labelsOfServices(login: Login): Promise<(Labels | null)[]> {
-  const program = new RemoteProgram(login, LIST_LABELS);
-  try {
-    return (await program.response<{ services: (Labels | null)[] }>(QUERY_SECONDS)).services;
-  } finally {
-    program.close();
   }
 }
 

@@ -2,7 +2,8 @@
 import { reasonOf } from "../common/errors";
 import { log } from "../common/log";
 import { known } from "../common/run";
-import { type Login, RemoteProgram } from "../ssh/remote-program";
+import { queryDocker } from "../ssh/docker-query";
+import type { Login } from "../ssh/remote-program";
 import { surroundings } from "../surroundings/surroundings";
 import type { Compose } from "./compose/compose";
 import type { StackContext } from "./context";
@@ -46,21 +47,18 @@ const volumeLabelOf = (name: string): string =>
   `digitalocean-swarm.data.${/^[\w.-]+$/.test(name) ? `volume.${name}` : `hex.${Buffer.from(name).toString("hex")}`}`;
 
 async function tracesOn(login: Login, { name, parent }: StackContext): Promise<Traces | undefined> {
-  const script = `services=$(docker service ls --filter label=com.docker.stack.namespace=${name} --format '{{json .Name}}') &&
-    nodes=$(docker node inspect --format '{{json .Spec.Labels}}' $(docker node ls --quiet)) &&
-    printf '{"services":[%s],"nodes":[%s]}\\n' "$(printf %s "$services" | paste -sd, -)" "$(printf %s "$nodes" | paste -sd, -)"`;
-  let program: RemoteProgram | undefined;
+  const commands = {
+    services: `docker service ls --filter label=com.docker.stack.namespace=${name} --format '{{json .Name}}'`,
+    nodes: "docker node inspect --format '{{json .Spec.Labels}}' $(docker node ls --quiet)",
+  };
   try {
-    program = new RemoteProgram(login, script);
-    return await program.response<Traces>(QUERY_SECONDS);
+    return await queryDocker<Traces>(login, commands, QUERY_SECONDS);
   } catch (error) {
     void log.warn(
       `could not ask the manager at ${login.host} whether ${name} is being restored (${reasonOf(error)}), so ${name} counts as a new stack`,
       parent,
     );
     return undefined;
-  } finally {
-    program?.close();
   }
 }
 

@@ -1,0 +1,31 @@
+/** Asks a manager's Docker engine for lists of objects, in one login. */
+import { type Login, RemoteProgram } from "./remote-program";
+import { WITH_DOCKER } from "./sudo";
+
+/**
+ * Runs shell commands on a host, and returns the list that each command prints.
+ * @param commands - By the name of its list, a command that prints one line of JSON for each entry. Its `docker` uses `sudo`
+ * if the login needs that.
+ * @throws RemoteError if a command fails, or if the host does not respond within `seconds`.
+ */
+export async function queryDocker<Lists extends { readonly [Name in keyof Lists]: readonly unknown[] }>(
+  login: Login,
+  commands: Readonly<Record<keyof Lists & string, string>>,
+  seconds: number,
+): Promise<Lists> {
+  const entries = Object.entries<string>(commands);
+  const format = entries.map(([name]) => `"${name}":[%s]`).join(",");
+  const lists = entries.map(([name]) => `"$(printf %s "$${name}" | paste -sd, -)"`).join(" ");
+  const script = [
+    `docker() { ${WITH_DOCKER}timeout ${seconds} docker "$@"; }`,
+    ...entries.map(([name, command]) => `${name}=$(${command})`),
+    `printf '{${format}}\\n' ${lists}`,
+  ].join(" && ");
+
+  const program = new RemoteProgram(login, script);
+  try {
+    return await program.response<Lists>(seconds);
+  } finally {
+    program.close();
+  }
+}
