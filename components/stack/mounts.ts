@@ -47,7 +47,7 @@ function lastDeployedMounts(stack: string, file: unknown): string[] | undefined 
 }
 
 /** Returns the names of the volumes, and the host paths, that the services of a translated compose file mount. */
-function mountSourcesIn(stack: string, file: unknown): string[] {
+export function mountSourcesIn(stack: string, file: unknown): string[] {
   const { services, volumes } = treeOf(file);
   const mounts = Object.values(treeOf(services)).flatMap(service => listOf(treeOf(service).volumes));
   const sources = mounts.map(treeOf).flatMap(({ type, source }) => {

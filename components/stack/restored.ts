@@ -7,7 +7,7 @@ import type { Login } from "../ssh/remote-program";
 import { surroundings } from "../surroundings/surroundings";
 import type { Compose } from "./compose/compose";
 import type { StackContext } from "./context";
-import { mountsOf } from "./mounts";
+import { mountSourcesIn } from "./mounts";
 import { baselineOf, hasNeverBegun } from "./preview/snapshot";
 import { hasNoApplication, restoredStacks } from "./recovery";
 
@@ -31,14 +31,14 @@ export async function isRestored(context: StackContext, compose: Compose): Promi
 
 /** Returns whether the swarm has a service of the stack, or data that was imported or restored for the stack. */
 async function isInSwarm(context: StackContext, { file }: Compose): Promise<boolean> {
-  const { name, cluster, connection, history } = context;
+  const { name, cluster, connection } = context;
   if (!surroundings().makesOptionalRequests) return false;
   // The last login is known before the cluster's resources are updated. A new cluster has none, and no data either.
   const login = await (cluster ? cluster.lastLogin() : known(connection));
   const traces = login && (await tracesOn(login, context));
   if (!traces) return false;
 
-  const labels = mountsOf(name, file, await history).new_mounts.map(volumeLabelOf);
+  const labels = mountSourcesIn(name, file).map(volumeLabelOf);
   return traces.services.length > 0 || traces.nodes.some(node => labels.some(label => node?.[label]));
 }
 

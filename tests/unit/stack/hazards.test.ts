@@ -225,6 +225,18 @@ test("a new Pulumi stack that takes over backups only warns", async () => {
   await expectRefusal({ last: restored, cluster });
 });
 
+test("data that is imported after a refusal counts as a restore", async () => {
+  release(SAFE);
+  const deployed = await up({ cluster: {} });
+  // A refusal leaves only the Command that would remove the stack.
+  const kept = Object.entries(deployed.state).filter(([urn]) => !/::shop-stack-(?!remove)/.test(urn));
+  const last = { ...deployed, state: Object.fromEntries(kept) };
+
+  release(UNSAFE);
+  swarmHas([], { "digitalocean-swarm.data.volume.shop_code": "here" });
+  await expectWarning({ last, cluster: {}, preview: true });
+});
+
 test("a new Pulumi stack only warns if the swarm has its data or its services", async () => {
   release(UNSAFE);
   const last = await up({ cluster: {}, withoutStack: true });
