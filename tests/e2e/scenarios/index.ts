@@ -62,6 +62,7 @@ import { PREPARED_IMAGE } from "./hosts/prepared-image";
 import { ROLLOUTS } from "./hosts/rollouts";
 import { STOCK } from "./hosts/stock";
 import { BUILD_CONTEXTS } from "./images/build-contexts";
+import { HAZARDS } from "./images/hazards";
 import { IMAGE_CLEANUP } from "./images/image-cleanup";
 import { IMAGE_STORE } from "./images/image-store";
 import { FIRST_HOUR } from "./ingress/first-hour";
@@ -171,6 +172,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   LOGS,
   ...inParts(IMAGE_STORE, 1),
   ...inParts(ROLLBACK, 1),
+  [HAZARDS],
   ...inParts(SURVIVED, 1),
   WALKS,
   ACCOUNT,
