@@ -26,6 +26,8 @@ from shared.service_labels import RUN_LABEL
 START_SECONDS = 60
 # The engine keeps only its latest events, so an older plan says nothing about a job's last run.
 PLAN_SECONDS = 900
+# How many copies are discarded because a run has started during them.
+JOB_RETRIES = 2
 
 
 class JobStarted(Exception):

@@ -1,29 +1,28 @@
 """Takes the backups of one node, and reports each result to the bucket."""
 
 import math
-import re
 import shlex
 import subprocess
 import time
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Optional
 
 from backups import BackupError
 from backups.bucket import Bucket
-from backups.freeze import MIB, copy_in_pause_with_retries, prepare_copy, release, require_no_writes
-from backups.job_runs import JobRuns, JobStarted, between_runs, following_runs
+from backups.capture import Capture
+from backups.freeze import MIB, release
+from backups.job_runs import JOB_RETRIES, JobRuns, JobStarted, following_runs
 from backups.journal import Journal
 from backups.ownership import record_loss, require_ownership
 from backups.plan import BackupPlan
 from backups.restic import GOOD, INCOMPLETE, INCOMPLETE_JOB, SPARE, Repository
 from backups.settings import Settings
-from backups.sources import Source, containers, disk_usage, groups_of, has_files, sources_of, writers_of
+from backups.sources import Source, containers, groups_of, sources_of
 from client.parse import iso_time
 from client.timers import next_runs
-from model.backups import PAUSE, Target
+from model.backups import Target
 from model.incomplete_jobs import UNKNOWN_JOB, find_incomplete_jobs, outcomes_for
 from model.mounts import is_path
 from model.snapshots import expired, shrinkages
@@ -36,8 +35,6 @@ ERRORS = (BackupError, EngineError, OSError, subprocess.SubprocessError)
 CHECKED_BYTES, MOST_PARTS = 128 * MIB, 30
 # A backup waits for a gap between the runs of a job until the next backup is due, within these limits.
 SHORTEST_WAIT, LONGEST_WAIT = 60, 3600
-# How many copies are discarded because a run has started during them.
-JOB_RETRIES = 2
 
 
 @dataclass(eq=False)
@@ -158,29 +155,12 @@ class Run:
 
         may_retry: whether to raise JobStarted if a job writes to the data during the copy.
         """
-        names, max_pause_seconds = [source.name for source in group], self.settings.max_pause_seconds
-        self.journal.announce(f"preparing {', '.join(names)}")
+        self.journal.announce(f"preparing {', '.join(source.name for source in group)}")
         for source in group:
             self.open_repository(source)
 
-        writers, pause_note = writers_of(names), ""
-        # Data that nothing uses is uploaded without a local copy.
-        is_idle = not group[0].target.is_used and not any(writer.has_process for writer in writers)
-        # Upload either a copy that is made while the containers are paused, or the files in place.
-        if group[0].target.mode == PAUSE and not is_idle:
-            copies = prepare_copy(self.journal, group, max_pause_seconds)
-            with between_runs(runs, group, may_retry) as failures:
-                seconds = copy_in_pause_with_retries(
-                    self.journal, group, copies, max_pause_seconds, 0 if may_retry else JOB_RETRIES
-                )
-            pause_note, taken_at = f", paused for {seconds:.2f} s", int(time.time())
-            uploads = [self.upload(source, path, taken_at) for source, path in zip(group, copies)]
-        else:
-            with between_runs(runs, group, may_retry) as failures:
-                taken_at = int(time.time())
-                uploads = [self.upload(source, source.path, taken_at) for source in group]
-            if group[0].target.mode == PAUSE:
-                require_no_writes(names, writers)
+        captured = Capture(self.node, self.settings, self.journal).take(group, runs, may_retry)
+        uploads, taken_at, pause_note = captured.uploads, captured.taken_at, captured.pause_note
         release(self.journal)
 
         for source, (repository, _) in zip(group, uploads):
@@ -190,7 +170,7 @@ class Run:
         # Tag the snapshots. A failed job is an error for data that only jobs write to. It is a warning if a
         # service also writes to the data, or if the data is an unused (spare) copy from a restore.
         for source, (repository, snapshot) in zip(group, uploads):
-            incomplete_jobs = self.incomplete_jobs(source, repository, runs.plan, failures[source])
+            incomplete_jobs = self.incomplete_jobs(source, repository, runs.plan, captured.failures[source])
             reasons = ", and ".join(incomplete_jobs.values())
             is_spare = source.name in runs.plan.spare
             is_incomplete = (
@@ -253,22 +233,6 @@ class Run:
             or f"the last run of {'a job' if job == UNKNOWN_JOB else job} on these files did not succeed"
             for job in find_incomplete_jobs(outcomes, previously_marked_jobs)
         }
-
-    def upload(self, source: Source, path: Path, taken_at: int) -> tuple[Repository, str]:
-        """Uploads `path` as a snapshot of the source. Returns the repository and the snapshot's ID."""
-        self.journal.announce(f"uploading {source.name}")
-        repository = Repository(
-            self.settings, source.folder, max(1, disk_usage(path)) if has_files(path) else 0
-        )
-
-        tags = f"owner={self.settings.owner},size={repository.size}"
-        # A write through mmap may change no timestamp, so only `live` data is compared by timestamps.
-        flags = ["--force"] if source.target.mode == PAUSE else []
-        flags += ["--host", self.node, "--tag", tags, "--time", time.strftime("%F %T", time.gmtime(taken_at))]
-
-        # A relative path gives the same layout on every node, with the owner and mode of the folder itself.
-        output = repository.run("backup", *flags, "--", path.name, cwd=path.parent)
-        return repository, re.findall(r"^snapshot (\w+) saved", output, re.MULTILINE)[-1]
 
     def verify_repository(self, source: Source, repository: Repository) -> None:
         """Verifies a repository, and reads one part of its data back. Successive backups read all parts."""

@@ -11,7 +11,7 @@ import pytest
 from helpers.cluster import Cluster, request, service
 
 from alerts.problems import public_text
-from backups import BackupError, WrongPassword, history, job_runs, ownership, restic, restore, take
+from backups import BackupError, WrongPassword, capture, history, job_runs, ownership, restic, restore, take
 from backups.bucket import Bucket
 from backups.journal import Journal
 from backups.main import set_up
@@ -86,7 +86,7 @@ def site(monkeypatch, tmp_path):
     patch(Repository, "snapshots", lambda repository: site.snapshots(repository.folder))
     patch(Journal, "save", lambda _: None)
     patch(take, "release", lambda _: None)
-    patch(take, "disk_usage", lambda _: 4096)
+    patch(capture, "disk_usage", lambda _: 4096)
 
     def swarm():
         return {"Spec": {"Labels": {key: value for key, value in site.labels.items() if value}}}
@@ -94,7 +94,7 @@ def site(monkeypatch, tmp_path):
     patch("data.history.look_at_swarm", swarm)
     for module in (contents, history):
         patch(module, "label_swarm", lambda _, changes: site.labels.update(changes))
-    for module in (take, job_runs):
+    for module in (capture, job_runs):
         patch(module, "writers_of", lambda _: set())
     for module in (checks, history):
         patch(module, "load_settings", lambda: SETTINGS)
