@@ -15,6 +15,7 @@ const CAPABILITIES = {
   history: ["the released commits, which a shallow clone lacks", () => RELEASED.every(hasReleased)],
   ssh: ["OpenSSH's client", succeeds("ssh -V")],
   openssl: ["the openssl command, with `req -addext`", succeeds("openssl req -help 2>&1 | grep -q addext")],
+  restic: ["restic", succeeds("restic version")],
   terminal: [
     "`script` and bash 5.1 or newer",
     succeeds("script --version && bash -c '((BASH_VERSINFO * 10 + BASH_VERSINFO[1] >= 51))'"),

@@ -59,6 +59,7 @@ export const NEEDS = {
       package: "python3-venv",
       why: "installs ruff and mypy",
     },
+    { command: "restic", package: "restic", why: "takes and restores backups in the tests" },
     { command: "ssh-keygen", package: "openssh-client", why: "generates SSH keys for the droplets" },
     { command: "iptables", package: "iptables", why: "sets up host firewalls for the tests" },
     { command: "nft", package: "nftables", why: "sets up host firewalls for the tests" },

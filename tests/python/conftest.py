@@ -1,6 +1,8 @@
 import os
+import shutil
 
 import pytest
+from helpers.backup_node import PREFIX, backup_node
 from hypothesis import HealthCheck, settings
 
 # The same examples in every run unless PROPERTY_SEED is set. No limit depends on the machine's speed.
@@ -27,3 +29,21 @@ def configs(monkeypatch):
 
     monkeypatch.setattr("client.state.ask", ask)
     return stored
+
+
+def pytest_itemcollected(item):
+    """tests/scripts/backups/restic.test.ts runs the tests with this mark, and `npm test` runs the others."""
+    if "restic_node" in item.fixturenames:
+        item.add_marker("restic")
+
+
+@pytest.fixture
+def restic_node():
+    """A node whose backups are set up, with the real restic. See helpers/backup_node.py."""
+    if not (shutil.which("restic") and shutil.which("openssl")):
+        pytest.skip("this test needs restic and openssl")
+    with backup_node() as node:
+        node.add_repository(f"{PREFIX}/probe")
+        outcome = node.set_up()
+        assert outcome.status == 0, outcome.stderr
+        yield node
