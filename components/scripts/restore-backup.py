@@ -18,7 +18,8 @@ from shared.engine import EngineError, Json, ask, look_at_engine
 from shared.progress import WAIT_SECONDS, fail, run_step, say, wait_until
 from shared.removal import remove
 from shared.settings import label_swarm
-from shared.storage import Storage, get_backup, newest_backup
+from shared.storage import Storage
+from shared.swarm_backups import get_backup, newest_backup
 from shared.swarm import change_node, labels_of, list_nodes, look_at_swarm, why_no_manager
 
 # This file is in the restored state until the restore is complete.

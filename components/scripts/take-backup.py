@@ -16,8 +16,9 @@ from typing import Any
 from shared.engine import Json, look_at_engine
 from shared.listing import reachability
 from shared.progress import fail, run_step, say
-from shared.storage import Storage, put_backup
+from shared.storage import Storage
 from shared.swarm import change_node, labels_of, list_nodes, require_manager_of
+from shared.swarm_backups import put_backup
 
 # The unit has its own directory there, which is deleted when the unit ends.
 ASIDE = os.environ.get("ASIDE", "/var/tmp")

@@ -69,7 +69,7 @@ test("if the storage refuses, the error has its reason, the labels stay, and the
   const { code, stderr } = await take(host, storage);
   expect(code).toBe(1);
   expect(stderr).toMatch(
-    /error: the storage at \S+ refused PUT \S+, or did not answer: 403 the key is not valid\n$/,
+    /error: the storage at \S+ refused PUT \S+, or did not answer: 403 the key is not valid\. Check the bucket and the access key of `backup`\n$/,
   );
   expect(host.labels("this-node")).toEqual(["by-hand=yes"]);
   expect(engineState(host)).toBe("S");

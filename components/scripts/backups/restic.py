@@ -3,9 +3,10 @@
 import json
 import os
 import re
+import signal
 import subprocess
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Optional
@@ -17,6 +18,7 @@ from client.parse import parse_time
 from model.incomplete_jobs import UNKNOWN_JOB
 from model.snapshots import Snapshot
 from shared.engine import Json
+from shared.s3 import LONGEST_PAUSE_SECONDS, RESTIC_RETRY_SECONDS
 
 CACHE = "/var/cache/digitalocean-swarm-restic"
 # restic waits forever for a storage that hangs. Each call gets this long, and a second for each MB of data.
@@ -26,6 +28,8 @@ POLL_SECONDS = 0.1
 GOOD, INCOMPLETE = "good", "incomplete"
 # The tags for `Snapshot.incomplete_jobs`, each followed by the name of a job, and for `Snapshot.is_spare`.
 INCOMPLETE_JOB, SPARE = "doubt=", "spare"
+# The tag of a snapshot from its upload until it gets one of the tags above.
+UNFINISHED = "unfinished"
 # restic's exit status for a snapshot that lacks some files.
 FILES_SKIPPED = 3
 WRONG_PASSWORD = (
@@ -33,6 +37,31 @@ WRONG_PASSWORD = (
     " `--prefix`, first set that password and an unused `volumeBackups.prefix`, and run `pulumi up`."
     " Afterwards, set the password and the prefix back to their current values"
 )
+
+
+# If memory runs out, the kernel must kill restic, and not a database.
+FIRST_VICTIM = ("choom", "--adjust", "1000", "--")
+KILLED = (
+    "was killed, most likely because the node ran out of memory. restic needs up to 300 MiB: stop a service"
+    " or lower its memory limit, or give the node a larger `size`"
+)
+
+
+class ResticFailed(BackupError):
+    """restic has exited with an error, or was stopped because of an error that it had printed."""
+
+    def __init__(self, verb: str, status: int, output: str, errors: str) -> None:
+        # The status is 0 if restic was stopped. `output` is its stdout, and `errors` its stderr.
+        self.status, self.output, self.errors = status, output, errors
+        if status == -signal.SIGKILL or "runtime: out of memory" in errors:
+            super().__init__(f"`restic {verb}` {KILLED}")
+        else:
+            failure = f"`restic {verb}` exited with {status}" if status else f"`restic {verb}` failed"
+            super().__init__(f"{failure}: {cause_in(errors)}", failure)
+
+
+class RepositoryLocked(BackupError):
+    """Another restic process is using the repository."""
 
 
 @dataclass(frozen=True)
@@ -43,22 +72,65 @@ class Repository:
     size: int = 0
     seconds: int = BASE_SECONDS
 
-    def run(self, *args: str, cwd: Optional[Path] = None, poll: Callable[[], None] = lambda: None) -> str:
+    def run(
+        self,
+        *args: str,
+        cwd: Optional[Path] = None,
+        poll: Callable[[], None] = lambda: None,
+        stop_at: Optional[re.Pattern[str]] = None,
+        lock_seconds: float = RESTIC_RETRY_SECONDS,
+        on_wait: Callable[[str], None] = lambda _: None,
+    ) -> str:
         """Runs restic on this repository, and returns its stdout. Raises BackupError if restic fails or times
         out. The timeout grows by a second for each MB of data.
 
         poll: is called regularly while restic runs, and can stop restic by raising an error.
+        stop_at: stops restic once its stderr matches. restic itself retries a hopeless request for minutes.
+        lock_seconds: how long to wait for another process's lock, which restic 0.14 cannot do itself.
+        on_wait: is told about that wait.
         """
+        began, pause, has_unlocked = time.monotonic(), 1, False
+        while True:
+            try:
+                return self.run_once(args, cwd, poll, stop_at)
+            except ResticFailed as error:
+                if "repository is already locked" not in error.errors:
+                    raise
+                if has_unlocked and time.monotonic() - began >= lock_seconds:
+                    raise self.locked(error, lock_seconds) from error
+
+            if has_unlocked:
+                on_wait(f"waiting up to {lock_seconds:.0f} s for another restic to unlock {self.folder}")
+                time.sleep(pause)
+                pause = min(2 * pause, LONGEST_PAUSE_SECONDS)
+            # This removes only the locks of processes that have ended.
+            self.run_once(["unlock"], None, poll, None)
+            has_unlocked = True
+
+    def locked(self, error: ResticFailed, seconds: float) -> RepositoryLocked:
+        problem = (
+            f"waited {seconds:.0f} s for another restic to unlock {self.folder}. Let that restic finish, and"
+            " try again. The lock of a restic that was killed ends after 30 minutes"
+        )
+        holder = "".join(re.findall(r"by (PID \d+ on \S+)", error.errors)[:1])
+        return RepositoryLocked(f"{problem}. The lock belongs to {holder}" if holder else problem, problem)
+
+    def run_once(
+        self,
+        args: Sequence[str],
+        cwd: Optional[Path],
+        poll: Callable[[], None],
+        stop_at: Optional[re.Pattern[str]],
+    ) -> str:
         seconds, began = self.seconds + self.size // 10**6, time.monotonic()
-        pipe = subprocess.PIPE
         with subprocess.Popen(
             # Spaces documents no paging for version 2 of the listing.
-            ["restic", "--option", "s3.list-objects-v1=true", *args],
+            [*FIRST_VICTIM, "restic", "--option", "s3.list-objects-v1=true", *args],
             cwd=cwd,
             env=self.environment,
             stdin=subprocess.DEVNULL,
-            stdout=pipe,
-            stderr=pipe,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
             text=True,
             errors="replace",
         ) as process:
@@ -66,16 +138,19 @@ class Repository:
                 while time.monotonic() - began < seconds:
                     try:
                         output, errors = process.communicate(timeout=POLL_SECONDS)
-                    except subprocess.TimeoutExpired:
+                    except subprocess.TimeoutExpired as running:
+                        if stop_at and stop_at.search(
+                            errors := (running.stderr or b"").decode(errors="replace")
+                        ):
+                            raise ResticFailed(args[0], 0, "", errors) from None
                         poll()
                         continue
+
                     status = process.returncode
                     if status and "wrong password" in errors:
                         raise WrongPassword(WRONG_PASSWORD)
-                    is_harmless = status == FILES_SKIPPED and only_lacks_deleted_files(errors)
-                    if status and not is_harmless:
-                        failure = f"`restic {args[0]}` exited with {status}"
-                        raise BackupError(f"{failure}: {cause_in(errors)}", failure)
+                    if status and not (status == FILES_SKIPPED and only_lacks_deleted_files(errors)):
+                        raise ResticFailed(args[0], status, output, errors)
                     return output
             finally:
                 process.kill()
@@ -138,6 +213,7 @@ def parse_snapshot(entry: Json) -> Snapshot:
         is_incomplete=INCOMPLETE in tags,
         incomplete_jobs=incomplete_jobs,
         is_spare=SPARE in tags,
+        is_unfinished=UNFINISHED in tags,
     )
 
 

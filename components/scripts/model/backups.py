@@ -1,7 +1,8 @@
 """Decides which data is backed up, and how."""
 
+import re
 import shlex
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
 from model.labels import PREFIX, key_of, name_in
@@ -16,6 +17,7 @@ from model.volume_templates import is_template, patterns_of
 BACKUP_LABEL = "digitalocean-swarm.backup"
 # Its values, the safest first.
 MODES = PAUSE, LIVE, OFF = ("pause", "live", "off")
+REPOSITORY_NUMBER = r"_(\d+)$"
 DUMP_RECIPE = 'see "A large database" in docs/backups.md'
 
 
@@ -44,6 +46,30 @@ def backup_key(name: str, copy_id: str) -> str:
 
 def name_in_key(key: str) -> str:
     return name_in(PREFIX + key.partition(".")[2]) or ""
+
+
+def numbered_key(key: str, number: int) -> str:
+    """Returns the key of a copy's first, second or later repository. A damaged repository is set aside, and
+    the next one gets the next number: `here.volume.db` is followed by `here_2.volume.db`. The number is in
+    the part of the key that `name_in_key` ignores, so earlier versions list those backups too."""
+    copy_id, _, name = key.partition(".")
+    return f"{re.sub(REPOSITORY_NUMBER, '', copy_id)}{f'_{number}' if number > 1 else ''}.{name}"
+
+
+def original_key(key: str) -> str:
+    """Returns the key that all repositories of one copy have in common."""
+    return numbered_key(key, 1)
+
+
+def repository_number(key: str) -> int:
+    match = re.search(REPOSITORY_NUMBER, key.partition(".")[0])
+    return int(match[1]) if match else 1
+
+
+def current_key(key: str, keys: Iterable[str]) -> str:
+    """Returns the key of the repository that gets the new backups of a copy. keys: those in the bucket."""
+    related = (other for other in keys if original_key(other) == original_key(key))
+    return max(related, key=repository_number, default=key)
 
 
 def backup_targets(swarm: Swarm) -> Iterator[Target]:

@@ -1,19 +1,13 @@
-"""Reads and writes backups in a storage that speaks the S3 API."""
+"""Signs and sends a request to a storage that speaks the S3 API."""
 
 import base64
 import hashlib
 import hmac
 import http.client
 import re
-import shutil
 import time
 import urllib.parse
 from typing import IO, NamedTuple, Optional
-
-from shared.progress import fail
-
-# The limit for each step of a request.
-STORAGE_SECONDS = 60
 
 
 class Storage(NamedTuple):
@@ -47,20 +41,13 @@ def sign(storage: Storage, method: str, url: str, digest: str, moment: str) -> d
 
 
 class StorageError(Exception):
-    """The storage refused (status: the HTTP status), or did not answer (status: 0)."""
+    """The storage refused (status: the HTTP status), or did not answer (status: 0). code: S3's name for
+    the error, if the answer has one."""
 
-    def __init__(self, status: int, message: str):
+    def __init__(self, status: int, message: str, code: str = ""):
         super().__init__(message)
         self.status = status
-
-
-def ask_storage(
-    who: str, storage: Storage, method: str, key: str, body: Optional[IO[bytes]] = None, **query: str
-) -> http.client.HTTPResponse:
-    try:
-        return request_storage(storage, method, key, body, STORAGE_SECONDS, **query)
-    except StorageError as error:
-        fail(who, str(error))
+        self.code = code
 
 
 def request_storage(
@@ -68,7 +55,7 @@ def request_storage(
 ) -> http.client.HTTPResponse:
     """Sends a request, and returns the answer if it is a success. key: empty for the bucket itself."""
     path = urllib.parse.quote(f"/{storage.bucket}/{key}".rstrip("/"), safe="/~")
-    words = [(name.replace("_", "-"), value) for name, value in sorted(query.items())]
+    words = sorted(query.items())
     url = f"{storage.endpoint}{path}?{urllib.parse.urlencode(words, quote_via=urllib.parse.quote, safe='~')}"
     digest = hashlib.sha256()
     checksum = hashlib.md5(usedforsecurity=False)
@@ -88,7 +75,7 @@ def request_storage(
     where = urllib.parse.urlsplit(url)
     # Only tests use a storage without TLS.
     connect = http.client.HTTPSConnection if where.scheme == "https" else http.client.HTTPConnection
-    status = 0
+    status, code = 0, ""
     try:
         connection = connect(where.netloc, timeout=seconds)
         try:
@@ -100,42 +87,13 @@ def request_storage(
         if answer.status in (200, 204):
             return answer
         status = answer.status
-        said = re.search("<Message>([^<]+)", answer.read().decode(errors="replace"))
-        reason = f"{answer.status} {said.group(1) if said else answer.reason}"
+        text = answer.read().decode(errors="replace")
+        said = re.search("<Message>([^<]+)", text)
+        code = "".join(re.findall(r"<Code>([\w.]+)</Code>", text)[:1])
+        reason = f"{answer.status} {said.group(1).rstrip('.') if said else answer.reason}"
+        reason += f" ({code})" if code else ""
     except (OSError, http.client.HTTPException) as error:
         reason = str(error)
     raise StorageError(
-        status, f"the storage at {storage.endpoint} refused {method} {path}, or did not answer: {reason}"
+        status, f"the storage at {storage.endpoint} refused {method} {path}, or did not answer: {reason}", code
     )
-
-
-def put_backup(who: str, storage: Storage, key: str, file: str) -> None:
-    with open(file, "rb") as body:
-        ask_storage(who, storage, "PUT", key, body).close()
-
-
-def get_backup(who: str, storage: Storage, key: str, file: str) -> None:
-    with ask_storage(who, storage, "GET", key) as answer, open(file, "wb") as target:
-        shutil.copyfileobj(answer, target)
-
-
-def newest_backup(who: str, storage: Storage) -> str:
-    """Returns the key of the newest backup. Backups are named by their time; objects with other names are
-    somebody else's.
-
-    The storage lists the objects in parts, in the order of their names.
-    """
-    own = re.compile(rf"{re.escape(storage.prefix)}/\d{{8}}T\d{{6}}Z\.tar\.gz\.age")
-    newest = last = ""
-    while True:
-        with ask_storage(
-            who, storage, "GET", "", list_type="2", prefix=f"{storage.prefix}/", start_after=last
-        ) as answer:
-            keys = re.findall("<Key>([^<]+)</Key>", answer.read().decode())
-        newest = max([newest, *filter(own.fullmatch, keys)])
-        if max(keys, default="") <= last:
-            break
-        last = max(keys)
-    if not newest:
-        fail(who, f"there is no backup below {storage.prefix}/ in the bucket {storage.bucket}")
-    return newest

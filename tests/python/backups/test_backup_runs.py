@@ -336,7 +336,7 @@ def test_an_alert_quotes_no_output_that_version_0_11_0_has_stored(site, failure,
 @pytest.mark.parametrize(
     ("output", "kind", "public"),
     [
-        ("Fatal: unable to read /payroll.xls", BackupError, "`restic list` exited with 1"),
+        ("Fatal: unable to read /payroll.xls", restic.ResticFailed, "`restic list` exited with 1"),
         ("Fatal: wrong password or no key found", WrongPassword, restic.WRONG_PASSWORD),
     ],
 )

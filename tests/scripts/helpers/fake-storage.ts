@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
 
 /**
- * A bucket on loopback, with object lock: it refuses an upload without its checksum. It lists two keys at a time. It checks no
+ * A bucket on loopback, with object lock: it refuses an upload without its checksum. It lists two keys at a time, in version 1. It checks no
  * signatures, because tests/scripts/shared/storage.test.ts tests them.
  */
 export class FakeStorage {
@@ -49,16 +49,12 @@ export class FakeStorage {
       return [200, ""];
     }
     if (key) return this.objects.has(key) ? [200, this.objects.get(key) ?? ""] : [404, ""];
-    const after = searchParams.get("start-after") ?? "";
+    const after = searchParams.get("marker") ?? "";
     const keys = [...this.objects.keys()]
       .sort()
       .filter(one => one.startsWith(searchParams.get("prefix") ?? "") && one > after);
-    return [
-      200,
-      keys
-        .slice(0, 2)
-        .map(one => `<Contents><Key>${one}</Key></Contents>`)
-        .join(""),
-    ];
+    const contents = keys.slice(0, 2).map(listed => `<Contents><Key>${listed}</Key></Contents>`);
+    const isTruncated = `<IsTruncated>${keys.length > 2}</IsTruncated>`;
+    return [200, `<ListBucketResult>${isTruncated}${contents.join("")}</ListBucketResult>`];
   }
 }

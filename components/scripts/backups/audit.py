@@ -1,0 +1,89 @@
+"""Finds damage in a restic repository, and tells damage from an outage, a lock and a wrong password.
+
+Each start of restic costs half a second of CPU time, and `restic check` walks all backups. But restic names
+every object except `config` by its SHA-256, so reading an object back needs neither restic nor the password.
+And a repository that has exactly the objects that the last backup has left cannot lack any.
+"""
+
+import re
+from collections.abc import Iterable, Mapping
+from concurrent.futures import ThreadPoolExecutor
+from typing import Optional
+
+from backups.bucket import Bucket
+from backups.restic import Repository, ResticFailed
+from backups.settings import Settings
+
+# The objects that hold backups. Locks come and go, and restic ignores other names.
+OBJECT_NAME = re.compile(r"config|(keys|index|snapshots|data/[0-9a-f]{2})/[0-9a-f]{64}")
+# The nonce and the authentication code of restic's encryption. restic crashes on a shorter config.
+LEAST_CONFIG_BYTES = 32
+# What restic prints only about stored data. An outage also ends in "repository contains errors".
+DAMAGE = re.compile(
+    r"pack \w+: (does not exist|unexpected file size)"
+    r"|(blob|id) \S+ not found in (index|repository)"
+    r"|config or key \w+ is damaged"
+    r"|ciphertext verification failed"
+    r"|Blob ID does not match"
+)
+
+
+def list_objects(bucket: Bucket, folder: str) -> dict[str, int]:
+    """Returns the size of each of a repository's objects, by its path in the repository."""
+    return {name: size for name, size in bucket.objects(folder).items() if OBJECT_NAME.fullmatch(name)}
+
+
+def hash_in(name: str) -> str:
+    return name.rpartition("/")[2]
+
+
+def altered_object(bucket: Bucket, folder: str, names: Iterable[str]) -> str:
+    """Reads objects back. Describes the first whose content does not match its name, if there is any."""
+    names = list(names)
+    pool = ThreadPoolExecutor(4)
+    try:
+        for name, digest in zip(names, pool.map(bucket.digest, (f"{folder}/{name}" for name in names))):
+            if digest != hash_in(name):
+                return f"{name} {'is altered' if digest else 'is gone'}"
+    finally:
+        pool.shutdown(cancel_futures=True)
+    return ""
+
+
+def opening_damage(repository: Repository, bucket: Optional[Bucket] = None) -> str:
+    """Returns why no password can open a repository, or an empty string. Only reads, and runs no restic."""
+    bucket, folder = bucket or Bucket(repository.settings.storage), repository.folder
+    if len(bucket.request("GET", f"{bucket.storage.prefix}/{folder}/config")) < LEAST_CONFIG_BYTES:
+        return "its config is gone or cut short"
+
+    keys = [f"keys/{name}" for name in bucket.objects(f"{folder}/keys")]
+    return altered_object(bucket, folder, filter(OBJECT_NAME.fullmatch, keys)) if keys else "its key is gone"
+
+
+def damage_by_restic(repository: Repository, *args: str) -> str:
+    """Runs a command of restic that only reads. Returns the damage that restic has met, or an empty string.
+    Raises any other error."""
+    try:
+        repository.run(*args, "--no-lock", stop_at=DAMAGE)
+    except ResticFailed as error:
+        if match := DAMAGE.search(error.errors):
+            return f'restic reports "{match[0]}"'
+        raise
+    return ""
+
+
+def are_intact(bucket: Bucket, folder: str, digests: Mapping[str, str]) -> bool:
+    """Returns whether these objects of a repository exist, each with its SHA-256."""
+    return all(bucket.digest(f"{folder}/{name}") == digest for name, digest in digests.items())
+
+
+def open_probe(settings: Settings) -> None:
+    """Makes sure that the bucket has a usable `probe`, the empty repository that proves the password. Raises
+    WrongPassword if the probe has another password."""
+    probe, bucket = Repository(settings, "probe"), Bucket(settings.storage)
+    if opening_damage(probe) or damage_by_restic(probe, "list", "keys"):
+        # restic refuses to create a repository among the remains of another. The probe holds no backups.
+        for name in bucket.objects(probe.folder):
+            if name == "config" or name.startswith("keys/"):
+                bucket.delete_object(f"{probe.folder}/{name}")
+        probe.run("init")
