@@ -1,6 +1,6 @@
-"""Runs on every manager each minute, and lists its data on its disk. The leader marks abandoned copies,
-starts the jobs that are due, updates the routes that respond with 503, records which services listen, and
-reports to `alerts.url`."""
+"""Runs on every manager each minute, lists its data on its disk, and starts the services that a killed
+`volumes` command has left stopped. The leader marks abandoned copies, starts the jobs that are due, updates
+the routes that respond with 503, records which services listen, and reports to `alerts.url`."""
 
 import json
 import sys
@@ -9,7 +9,7 @@ from contextlib import suppress
 
 from alerts import URL_FILE
 from data.local_records import save_local_lists
-from model.labels import ABANDONED_ON_DISK_LABEL, name_in
+from model.labels import ABANDONED_ON_DISK_LABEL, LEASE_LABEL, name_in
 from shared.engine import EngineError, Json, ask
 from shared.progress import fail, say
 from shared.reserve import keep_reserve
@@ -39,6 +39,15 @@ def update_abandoned_lists(node: str, entry: Json) -> None:
             say(node, f"warning: {warning}")
 
 
+def start_stopped_services(node: str, entry: Json) -> None:
+    """Starts the services that a `volumes` command has stopped, if its script has died. The arguments are
+    those of `update_abandoned_lists`."""
+    if any(key.startswith(LEASE_LABEL) for key in ask("GET", "/swarm")["Spec"].get("Labels") or {}):
+        from backups.leases import end_orphaned_leases
+
+        end_orphaned_leases(node, bool(entry["ManagerStatus"].get("Leader")))
+
+
 def main(node: str) -> None:
     """Runs a manager's periodic work. Every manager reserves emergency disk space, removes leftover temporary
     services, and lists its volumes on its disk. The leader also starts due jobs, updates the proxy's 503
@@ -63,6 +72,10 @@ def main(node: str) -> None:
             remove_leftovers()
 
     entry = ask("GET", f"/nodes/{swarm_info['NodeID']}")
+    try:
+        start_stopped_services(node, entry)
+    except (EngineError, OSError) as error:
+        say(node, f"warning: could not start the services that a `volumes` command has stopped: {error}")
     try:
         update_abandoned_lists(node, entry)
         save_local_lists(node, entry["Spec"].get("Labels") or {})

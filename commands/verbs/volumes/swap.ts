@@ -46,7 +46,7 @@ export async function planSwap(
   copies: readonly Copy[],
 ): Promise<Swap> {
   const others = copies
-    .filter(copy => copy.hostname === disk.hostname && copy.state === "current")
+    .filter(copy => copy.hostname === disk.hostname && ["current", "held"].includes(copy.state))
     .map(copy => copy.name)
     .sort();
 
@@ -222,7 +222,7 @@ function describeStage(contents: Contents, swaps: readonly Swap[], stage: Stage)
       downloading: ["is unchanged", `may hold a part of ${backup}. ${deletion}`],
       downloaded: ["is unchanged", `holds ${backup}. ${deletion}`],
       swapping: [
-        `holds either its former files or ${backup}, because the restore was interrupted while it exchanged them. Inspect the files before you use them`,
+        `holds either its former files or ${backup}, because the restore was interrupted while it exchanged them. If only a part of the data was exchanged, its services stay stopped until you run the command again`,
         "holds either the backup or the former files. Keep it until you have inspected the files",
       ],
       swapped: [`holds ${backup}`, `holds the former files of ${swap.name}. ${deletion}`],

@@ -48,7 +48,7 @@ export function archiveOutput(out: Writable): End & { readonly stdin: Writable }
       if (!hasReaderExited)
         out.write(chunk, (error?: NodeJS.ErrnoException | null) => {
           hasReaderExited = error?.code === "EPIPE";
-          next(hasReaderExited ? null : error);
+          next(hasReaderExited || !error ? null : writeFailure(error));
         });
       else if (chunk.every(byte => byte === 0)) next();
       else
@@ -60,4 +60,12 @@ export function archiveOutput(out: Writable): End & { readonly stdin: Writable }
     },
   });
   return { stdin, done: finished(stdin), kill: () => undefined };
+}
+
+function writeFailure({ code, message }: NodeJS.ErrnoException): CommandFailed {
+  const reason =
+    code === "ENOSPC" || code === "EDQUOT"
+      ? "the disk that receives the archive is full. Free some space on that disk, or export to another disk"
+      : `the archive could not be written: ${message}`;
+  return new CommandFailed(`the export is incomplete, because ${reason}`);
 }

@@ -2,7 +2,6 @@
 are in this file."""
 
 import ipaddress
-import shlex
 from collections.abc import Iterator, Sequence
 
 from checks.backups import BackupState, failed_volume_backups, overdue_backups
@@ -14,6 +13,7 @@ from client.inspect import has_cloud_firewall
 from model.backups import fix_for_missing_data
 from model.copy import CopyState
 from model.health import task_counts
+from model.lease import how_to_unlock
 from model.quorum import REMOVE_VOTER, Quorum
 from model.records import missing_data, writers_on
 from model.swarm import Swarm
@@ -128,13 +128,14 @@ def temporary_volume_states(swarm: Swarm) -> Iterator[Violation]:
     for node in swarm.nodes:
         for name, copy in sorted(node.copies.items()):
             if copy.state is CopyState.LOCKED and not copy.is_in_memory:
-                yield Violation(
-                    Rule.DATA,
-                    name,
-                    f"the services that use {name} are stopped while it is copied",
-                    "If no `volumes` command is still running, start the services again:"
-                    f" `digitalocean-swarm volumes move {shlex.quote(name)} {node.hostname}`",
+                is_half_replaced = name in swarm.half_replaced
+                reason = (
+                    "because an interrupted restore may have replaced only a part of their data"
+                    if is_half_replaced
+                    else "while it is copied"
                 )
+                fix = how_to_unlock(name, node.hostname, is_half_replaced)
+                yield Violation(Rule.DATA, name, f"the services that use {name} are stopped {reason}", fix)
             elif name in swarm.may_be_deleted and writers_on(swarm, node, name):
                 what = f"{name} is in use, and `deleteData` lets any deployment delete it"
                 yield Violation(Rule.DATA, name, what, "Remove it from `deleteData`, and run `pulumi up`")

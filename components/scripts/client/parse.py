@@ -8,6 +8,7 @@ from collections.abc import Iterable, Mapping
 from typing import Optional
 
 from model.labels import DELETE_LABEL, KNOWN_LABEL, TUNNEL_LABEL
+from model.lease import half_replaced_data
 from model.mounts import is_global
 from model.service import Service, State, Task, UpdateState
 from model.spec import ServiceSpec, TaskTemplate, parse_ports
@@ -26,6 +27,7 @@ def parse_swarm(
         sorted((parse_node(node, KNOWN_LABEL in labels) for node in nodes), key=lambda node: node.created_at),
         parse_services(services, tasks),
         may_be_deleted=frozenset(json.loads(labels.get(DELETE_LABEL, "[]"))),
+        half_replaced=half_replaced_data(labels),
         data_path_port=settings.get("DataPathPort") or Swarm.data_path_port,
         has_tunnel=TUNNEL_LABEL in labels,
         task_history=settings["Spec"]

@@ -51,6 +51,8 @@ DELETED_LABEL = f"{PREFIX}deleted."
 OUTCOME_LABEL = f"{PREFIX}outcome."
 # Swarm label, followed by the name of a volume or path: what a restore has put there.
 ORIGIN_LABEL = f"{PREFIX}origin."
+# Swarm label, followed by a random ID: what a `volumes` command has stopped, as JSON. See model/lease.py.
+LEASE_LABEL = f"{PREFIX}lease."
 # Swarm label: set while the nodes are meant to have the tunnel of `swarm.encryptedOverlays`.
 TUNNEL_LABEL = "digitalocean-swarm.encrypted-overlays"
 # Service label: the name of the node that the service is pinned to.

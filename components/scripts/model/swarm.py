@@ -148,6 +148,8 @@ class Swarm:
     external_contents: Mapping[ContentKind, Mapping[str, str]] = field(default_factory=dict)
     # The cluster's `deleteData`.
     may_be_deleted: frozenset[str] = frozenset()
+    # The volumes and paths whose services stay stopped, because a restore has replaced only some of them.
+    half_replaced: frozenset[str] = frozenset()
     # The ports that the nodes themselves use, each with its purpose: `{"22/tcp": "SSH"}`.
     reserved_ports: Mapping[str, str] = field(default_factory=dict)
     data_path_port: int = 4789

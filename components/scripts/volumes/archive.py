@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Optional
 
+from backups.leases import leased, restart
 from backups.space import shortage_message
 from cli.dialog import COMMAND, Refusal, begin_changes, expect, reply
 from data.abandoned import unmark_copies
@@ -22,7 +23,7 @@ from volumes import preflight
 from volumes.disks import Content, OnDisk, inspect_disk
 from volumes.find_nodes import LIST_ADVICE, find_node, find_origin, refuse_tmpfs
 from volumes.group import Group, group_to_export, pinned_group
-from volumes.lock import prepare_to_stop, restart, services_stopped, stop_announcement, tied_services_stopped
+from volumes.lock import lease_for, prepare_to_stop, require_lock, stop_services
 
 
 def export(name: str, source: str, stop: bool) -> None:
@@ -56,9 +57,10 @@ def export(name: str, source: str, stop: bool) -> None:
             expect("go")
 
             begin_changes()
-            with services_stopped(inventory, group) as volume_lock, tied_services_stopped(group, tied):
-                reply({**volume_lock.announcement, **stop_announcement(with_tied)})
+            with leased(COMMAND, lease_for((group, tied))):
+                reply(stop_services(inventory, group, tied))
                 expect("done")
+                require_lock(group)
             return
     reply({"from": node.hostname, "writers": []})
 
@@ -196,7 +198,7 @@ def receive(name: str, to: str, is_upload: bool = False, size: int = 0) -> None:
                 target, IMPORTED_LABEL + name, "true" if is_upload and not swarm.users(name) else None
             )
         pin_services(inventory)
-        restart([service for group in groups for service in group.running_servers])
+        restart(COMMAND, [service.name for group in groups for service in group.running_servers])
         unmark_copies(COMMAND, target, [name])
         reply({})
 

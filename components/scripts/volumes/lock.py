@@ -1,19 +1,19 @@
 """Stops the services that use a volume or path while the CLI copies it, and starts them again afterwards.
 
-The services are stopped by a change of the node label that they require, so their specs stay unchanged. The
-manager starts the services again if the CLI is silent for a minute.
+The services are stopped by a change of the node label that they require, so their specs stay unchanged.
+backups/leases.py starts the services again.
 """
 
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
 
-from cli.dialog import COMMAND
-from client.inspect import inspect_swarm
+from backups.leases import without_constraints
+from cli.dialog import COMMAND, Refusal
+from client.inspect import inspect_nodes, local_node_id
 from client.update import update_service
 from data.inventory import Inventory
 from data.pins import spec_pinned_to_data
 from model.copy import CopyState, constraint_against
+from model.lease import Lease
 from model.service import Lifecycle, Service
 from model.spec import Mode, Scale, ServiceSpec
 from shared.engine import Json
@@ -23,68 +23,66 @@ from volumes.group import Group, would_run_again
 # How long a container may take to stop, beyond its `stop_grace_period`.
 STOP_SECONDS = 120
 
-
-@dataclass
-class VolumeLock:
-    # The message for the CLI: the services that are being stopped, how many seconds they may take to stop,
-    # and the one-offs that were scaled to 0.
-    announcement: Json
-    # Whether the data stays on its original node, in which case the node's labels are restored afterwards.
-    data_stays_on_node: bool = True
+# A group, and the services that are tied to its node but have no pin to its data, such as global services.
+Stop = tuple[Group, Sequence[Service]]
 
 
-@contextmanager
-def services_stopped(inventory: Inventory, group: Group) -> Iterator[VolumeLock]:
+def lease_for(*stops: Stop) -> Lease:
+    """Returns the lease under which `stop_services` may stop these services. Leaves out the copies that are
+    already locked, because they may be half replaced."""
+    constraints: dict[str, list[str]] = {}
+    for group, tied in stops:
+        for service in tied:
+            constraints.setdefault(service.name, []).extend(lock_constraints(group))
+
+    servers = {service.name for group, tied in stops for service in (*group.running_servers, *tied)}
+    copy_ids = {group.node.id: unlocked_copy_ids(group) for group, _ in stops}
+    return Lease(local_node_id(), copy_ids, sorted(servers), constraints)
+
+
+def unlocked_copy_ids(group: Group) -> Mapping[str, str]:
+    copy_ids = group.copy_ids.items()
+    return {name: copy_id for name, copy_id in copy_ids if not group.node.has(name, CopyState.LOCKED)}
+
+
+def lock_constraints(group: Group) -> list[str]:
+    """Returns the constraints that exclude a group's node while the group's data is locked."""
+    return [constraint_against(name, copy) for name, copy in group.copies(CopyState.LOCKED).items()]
+
+
+def stop_services(inventory: Inventory, group: Group, tied: Sequence[Service] = ()) -> Json:
     """Stops a group's services by changing the node's data labels so that they no longer match the services'
-    constraints. When the `with` block exits, even with an error, restores the labels and restarts the
-    services, unless the data has moved to another node."""
+    constraints. Stops the `tied` services with further constraints. Call it only under a lease.
+
+    Returns the message for the CLI: the services that are being stopped, how many seconds they may take to
+    stop, and the one-offs that were scaled to 0."""
     completed = prepare_to_stop(inventory, group)
-    volume_lock = VolumeLock({**stop_announcement(group), "completed": completed})
+    inventory.set_copies(group.node, group.copies(CopyState.LOCKED)).save()
 
-    try:
-        inventory.set_copies(group.node, group.copies(CopyState.LOCKED)).save()
-        yield volume_lock
-    finally:
-        if volume_lock.data_stays_on_node:
-            inventory.set_copies(group.node, group.copies()).save()
-            restart(group.running_servers)
+    added = lock_constraints(group)
+    for service in tied:
+        update_service(
+            COMMAND,
+            service.id,
+            lambda spec: spec.with_constraints(
+                [*without_constraints(added, spec).template.constraints, *added]
+            ),
+        )
 
-
-def stop_announcement(group: Group) -> Json:
-    """Returns the services that stop, and how many seconds they may take."""
-    grace = max((service.spec.template.stop_seconds for service in group.running_servers), default=0)
-    return {
-        "stopped": [service.name for service in group.running_servers],
-        "seconds": int(grace) + STOP_SECONDS,
-    }
+    stopped = {service.name: service for service in (*group.running_servers, *tied)}
+    grace = max((service.spec.template.stop_seconds for service in stopped.values()), default=0)
+    return {"stopped": list(stopped), "seconds": int(grace) + STOP_SECONDS, "completed": completed}
 
 
-@contextmanager
-def tied_services_stopped(group: Group, services: Sequence[Service]) -> Iterator[None]:
-    """During the `with` block, stops the services that are tied to the data's node, such as global services.
-    Adds constraints that exclude the node while its labels mark the data as locked. Afterwards, removes the
-    constraints and restarts the services."""
-    lock_constraints = [
-        constraint_against(name, copy) for name, copy in group.copies(CopyState.LOCKED).items()
-    ]
-
-    def set_lock_constraints(more: Sequence[str]) -> None:
-        """Removes the lock's constraints from each service, and adds the constraints in `more`."""
-        for service in services:
-            update_service(
-                COMMAND,
-                service.id,
-                lambda spec: spec.with_constraints(
-                    [*(text for text in spec.template.constraints if text not in lock_constraints), *more]
-                ),
+def require_lock(group: Group) -> None:
+    """Raises a Refusal if a group's data was unlocked during the copy. The leader unlocks the data if it
+    loses contact with this manager."""
+    for node in (node for node in inspect_nodes(COMMAND) if node.id == group.node.id):
+        for name in (name for name in group.copy_ids if not node.has(name, CopyState.LOCKED)):
+            raise Refusal(
+                f"the services that use {name} were started during the copy, so the copy may be inconsistent."
+                f" The data on {node.title} stays in use. Run the command again"
             )
-
-    try:
-        set_lock_constraints(lock_constraints)
-        yield
-    finally:
-        set_lock_constraints([])
-        restart(services)
 
 
 def prepare_to_stop(inventory: Inventory, group: Group) -> list[str]:
@@ -125,17 +123,3 @@ def scaled_to_zero(spec: ServiceSpec) -> ServiceSpec:
         settings = {**spec.body["Mode"][spec.mode.value], "TotalCompletions": 0}
         return spec.changed(Mode={spec.mode.value: settings})
     return spec.with_labels({LIFECYCLE_LABEL: Lifecycle.ONE_OFF.value}).stopped(Scale.COMPLETED)
-
-
-def restart(services: Sequence[Service]) -> None:
-    """Forces an update of the services that the swarm does not restart automatically, such as those with
-    `restart: "no"`."""
-    for service in reload_services(services):
-        if not service.spec.template.always_restarts and len(service.live_tasks) < service.spec.replicas:
-            update_service(COMMAND, service.id, ServiceSpec.forced)
-
-
-def reload_services(services: Sequence[Service]) -> list[Service]:
-    """Returns these services as they are now."""
-    current = inspect_swarm(COMMAND).services
-    return [current[service.name] for service in services if service.name in current]

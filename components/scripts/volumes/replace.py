@@ -1,21 +1,22 @@
 """The manager's part of a restore that replaces files: it stops all their services at once for the swap."""
 
+import time
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import ExitStack
 from dataclasses import dataclass, replace
 
+from backups.leases import inodes_on_nodes, leased
 from backups.space import shortage_message
 from cli.dialog import COMMAND, Refusal, begin_changes, expect, reply
-from client.update import update_service
 from data.abandoned import unmark_copies
 from data.inventory import Inventory, take_inventory
 from data.pins import pin_services
+from model.lease import Lease
 from model.mounts import is_inside, is_path, overlaps
 from model.service import Lifecycle, Service
-from model.spec import ServiceSpec
 from model.swarm import Node, Swarm
 from model.volume_templates import template_of
+from nodes import NodeError
 from release.attempt import is_rejected
 from release.history import read_releases
 from release.record import pre_start_of
@@ -27,8 +28,10 @@ from volumes.archive import plan_import
 from volumes.disks import Content, inspect_disk
 from volumes.find_nodes import find_node
 from volumes.group import Group, users_of
-from volumes.lock import services_stopped, tied_services_stopped
+from volumes.lock import lease_for, stop_services
 
+# How long a node may still work on a swap that the CLI requested just before it was killed.
+SWAP_SECONDS = 3
 # The names of the volumes and paths to replace, by hostname.
 Places = Mapping[str, Sequence[str]]
 
@@ -175,35 +178,65 @@ def check(names: Sequence[str], places: Places, downloads: Sequence[Json]) -> No
 
 def stop_for_swap(places: Places) -> None:
     """Stops the services that use this data until the CLI has swapped the restored files in, and then starts
-    the services again.
+    the services again. They stay stopped if the CLI has swapped only some of the files.
 
     places: the volumes and paths to replace, by hostname.
     """
     with membership_lock(COMMAND):
         inventory = take_inventory(COMMAND)
-        users_per_node, announcements = checked_users(inventory.swarm, places), {}
+        users_per_node = checked_users(inventory.swarm, places)
+        groups = [users.group for users in users_per_node]
 
         begin_changes()
-        with ExitStack() as stack:
-            for users in users_per_node:
-                announcement = stack.enter_context(services_stopped(inventory, users.group)).announcement
-                stack.enter_context(tied_services_stopped(users.group, users.tied))
-                stopped = sorted({*announcement["stopped"], *(service.name for service in users.tied)})
-                announcements[users.group.node.hostname] = {**announcement, "stopped": stopped}
+        lease = lease_for(*((users.group, users.tied) for users in users_per_node))
+        # A container keeps the folder that it has mounted, even after a swap.
+        lease.readers = sorted({reader.name for users in users_per_node for reader in users.readers})
+        note_folders(lease, {group.node: names for group, names in zip(groups, places.values())})
 
-            reply(announcements)
-            try:
-                expect("done")
-            finally:
-                # A container keeps the folder that it has mounted. An interrupted CLI may have swapped it.
-                for service in {
-                    reader.id: reader for users in users_per_node for reader in users.readers
-                }.values():
-                    update_service(COMMAND, service.id, ServiceSpec.forced)
+        with leased(COMMAND, lease):
+            reply(
+                {
+                    users.group.node.hostname: stop_services(inventory, users.group, users.tied)
+                    for users in users_per_node
+                }
+            )
+            await_swap(lease)
+            # All data is replaced, so the locks of an earlier, interrupted restore end too.
+            lease.replaced = {}
+            lease.copy_ids = {group.node.id: group.copy_ids for group in groups}
 
-        for users, names in zip(users_per_node, places.values()):
-            label_restored_copies(inventory, users.group.node, names)
-            unmark_copies(COMMAND, users.group.node, names)
+        inventory = take_inventory(COMMAND)
+        for group, names in zip(groups, places.values()):
+            label_restored_copies(inventory, group.node, names)
+            unmark_copies(COMMAND, group.node, names)
+
+
+def note_folders(lease: Lease, replaced: Mapping[Node, Sequence[str]]) -> None:
+    """Adds to a lease what shows, after an interruption, whether the data is half replaced. A single folder
+    without other data inside it needs nothing, because it is swapped in one step."""
+    watched = {
+        node.id: {*names, *(other for other in node.copies for name in names if is_inside(other, name))}
+        for node, names in replaced.items()
+    }
+    if sum(map(len, watched.values())) < 2:
+        return
+
+    lease.replaced = {node.id: names for node, names in replaced.items()}
+    try:
+        lease.inodes = inodes_on_nodes(watched)
+    except NodeError as error:
+        warning = f"warning: if this restore is interrupted, its services will stay stopped: {error}"
+        reply({"progress": warning})
+
+
+def await_swap(lease: Lease) -> None:
+    """Waits until the CLI has swapped all files. Raises a Refusal if the CLI exits before that."""
+    try:
+        expect("done")
+    except Refusal:
+        if lease.replaced:
+            time.sleep(SWAP_SECONDS)
+        raise
 
 
 def label_restored_copies(inventory: Inventory, node: Node, names: Sequence[str]) -> None:

@@ -30,11 +30,18 @@ test("with commands/common/broken-pipe, the program runs to its end, and keeps i
   expect(await unread(`require("./commands/common/broken-pipe"); ${WRITE}`)).toEqual({ code: 3, stderr: "" });
 });
 
-test("other errors of the output stay errors", async () => {
-  const script =
-    'require("./commands/common/broken-pipe"); process.stdout.emit("error", new Error("disk full"));';
-  expect((await unread(script)).stderr).toContain("disk full");
-});
+test.each([
+  [0, "error: the output is incomplete, because it could not be written: disk full\n"],
+  [1, "error: the output is incomplete, because it could not be written: disk full\n"],
+  // The command has printed its own error.
+  [2, ""],
+])(
+  "another error of the output fails a command that ends with %i, without a stack trace",
+  async (code, stderr) => {
+    const script = `require("./commands/common/broken-pipe"); process.stdout.emit("error", new Error("disk full")); process.exitCode = ${code};`;
+    expect(await unread(script)).toEqual({ code: 2, stderr });
+  },
+);
 
 const { scripts } = JSON.parse(readFileSync(path.join(ROOT, "package.json"), "utf8")) as {
   scripts: Record<string, string>;

@@ -1,12 +1,12 @@
 /** The manager's part of the command `volumes`. Each run gets all that the command would say, at once. */
 import type { SwarmView } from "../../../commands/inspect/swarm";
 import type { OnDisk } from "../../../commands/remote/disk";
-import { type Request, toPythonCall } from "../../../commands/remote/requests";
 import { DATA, PIN, records, ROWS, swarmWith } from "../helpers/data-host";
 import type { NodeState } from "../helpers/engine-objects";
-import { type FakeHost, SCRIPTS } from "../helpers/fake-host";
+import type { FakeHost } from "../helpers/fake-host";
 import type { ServiceSpec, ServiceState } from "../helpers/fake-services";
 import { expectRefusal } from "../helpers/refusal";
+import { talk } from "../helpers/talk";
 
 const MOVE = { action: "move", name: "shop_rows", to: "host-web-1", source: "" };
 
@@ -21,33 +21,6 @@ const TMPFS = {
 };
 const READS = { Type: "volume", Source: "shop_rows", Target: "/data", ReadOnly: true };
 const replicas = (Replicas: number) => ({ Replicated: { Replicas } });
-
-/** Runs the script, and answers its questions about disks from disks.json. By default only web-0 has files. */
-const MAIN = `
-import json, os, sys
-from cli.main import main
-
-disks = json.load(open("disks.json")) if os.path.exists("disks.json") else {}
-
-class Command:
-    replies = []
-
-    def write(self, text):
-        if not text.startswith('{"inspect"'):
-            return sys.__stdout__.write(text)
-        asked = json.loads(text)["inspect"]
-        content = "files" if asked["hostname"] == "host-web-0" else "missing"
-        found = {"content": content, "containers": [], "fileSystem": "/", "free": 2**30}
-        self.replies.append(json.dumps({name: {**found, **disks.get(asked["hostname"], {})} for name in asked["names"]}))
-
-    def flush(self):
-        sys.__stdout__.flush()
-
-    def readline(self):
-        return self.replies.pop() if self.replies else sys.__stdin__.readline()
-
-sys.stdin = sys.stdout = Command()
-main()`;
 
 /** Sets what the hosts of some nodes have under every name. */
 function withDisks(host: FakeHost, disks: Record<string, Partial<OnDisk>>): FakeHost {
@@ -70,23 +43,6 @@ function complete({ engine }: FakeHost, name: string): void {
     task.DesiredState = "shutdown";
     task.Status.State = "complete";
   }
-}
-
-async function talk(host: FakeHost, request: object, ...words: string[]) {
-  host.write("main.py", MAIN);
-  const { code, stdout, stderr } = await host.bash(
-    ["-c", "python3 -ES main.py"],
-    [JSON.stringify(toPythonCall(request as Request)), ...words, ""].join("\n"),
-    { PYTHONPATH: SCRIPTS },
-  );
-  return {
-    code,
-    stderr,
-    answers: stdout
-      .split("\n")
-      .filter(Boolean)
-      .map(line => JSON.parse(line) as unknown),
-  };
 }
 
 const refusalOf = async (host: FakeHost, request: object) => (await talk(host, request, "go", "done")).stderr;

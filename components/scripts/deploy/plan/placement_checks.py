@@ -13,6 +13,7 @@ from deploy.plan.groups import Group
 from model.backups import how_to_restore
 from model.capacity import Capacity
 from model.copy import CopyState, command_to_label
+from model.lease import how_to_unlock
 from model.mounts import DISPOSABLE_LABEL, is_path
 from model.service import Service
 from model.spec import ServiceSpec
@@ -310,14 +311,15 @@ class PlacementChecks:
         return self.swarm.fitting(sorted(constraints))
 
 
-def copy_in_progress_errors(group: Group) -> Iterator[str]:
-    """Yields an error for each volume of the group that a `volumes` command is copying."""
+def copy_in_progress_errors(swarm: Swarm, group: Group) -> Iterator[str]:
+    """Yields an error for each volume of the group that a `volumes` command has locked."""
     for location in group.locations:
         if location.node and location.node.has(location.name, CopyState.LOCKED):
+            is_half_replaced = location.name in swarm.half_replaced
+            state = "is locked by an interrupted restore" if is_half_replaced else "is being copied"
             yield (
-                f"services.{group.user_of(location).key}: its {with_noun(location.name)} is being copied;"
-                " wait until the copy has finished. If no `volumes` command is still running, unlock the"
-                f" data: {MOVE} {shlex.quote(location.name)} {location.node.hostname}"
+                f"services.{group.user_of(location).key}: its {with_noun(location.name)} {state}."
+                f" {how_to_unlock(location.name, location.node.hostname, is_half_replaced)}"
             )
 
 

@@ -41,7 +41,8 @@ test("a reader may exit before the padding", async () => {
 test.each([
   ["EPIPE", chunks(16, 1), /the export is incomplete/],
   ["EPIPE", [...chunks(15, 0), ...chunks(1, 1)], /the export is incomplete/],
-  ["ENOSPC", chunks(16, 0), /ENOSPC/],
+  ["ENOSPC", chunks(16, 0), /incomplete, because the disk that receives the archive is full/],
+  ["EFBIG", chunks(16, 0), /incomplete, because the archive could not be written: EFBIG/],
 ])("%s within the archive fails the export, and stops the sender", async (code, archive, message) => {
   const { done, kill } = send(archive, failingWith(code));
   await expect(done).rejects.toThrow(message);
