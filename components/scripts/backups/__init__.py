@@ -7,7 +7,9 @@ owner.json         the cluster that may write here, and a loss of backups that t
 probe/             an empty repository, whose key proves the password
 plan.json          the data of each node, which the managers publish at each scheduled time
 data/KEY/          a restic repository for each volume or path, so that nodes do not compete for locks
-results/KEY.json   the outcome of its last backup, for `status`
+                   If a repository is damaged, a new one with a number in its KEY follows it
+inventories/KEY.json  the objects that the last backup has left in that repository
+results/KEY.json   the outcome of the data's last backup, for `status`
 deleted.json       when the user has deleted data by name. Its earlier backups are kept, but not missed
 off.json           when data was last seen with its backups turned off
 

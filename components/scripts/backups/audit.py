@@ -6,13 +6,15 @@ And a repository that has exactly the objects that the last backup has left cann
 """
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from concurrent.futures import ThreadPoolExecutor
 from typing import Optional
 
 from backups.bucket import Bucket
 from backups.restic import Repository, ResticFailed
 from backups.settings import Settings
+from model.backups import current_key
+from shared.engine import Json
 
 # The objects that hold backups. Locks come and go, and restic ignores other names.
 OBJECT_NAME = re.compile(r"config|(keys|index|snapshots|data/[0-9a-f]{2})/[0-9a-f]{64}")
@@ -72,9 +74,21 @@ def damage_by_restic(repository: Repository, *args: str) -> str:
     return ""
 
 
-def are_intact(bucket: Bucket, folder: str, digests: Mapping[str, str]) -> bool:
-    """Returns whether these objects of a repository exist, each with its SHA-256."""
-    return all(bucket.digest(f"{folder}/{name}") == digest for name, digest in digests.items())
+def can_be_listed(settings: Settings, bucket: Bucket, key: str, result: Json) -> bool:
+    """Returns whether restic can list the last good backup of a volume or path. Only reads, and runs no restic.
+
+    result: the content of the data's results/KEY.json.
+    """
+    location = result.get("location", {})
+    # Versions up to 0.12.0 record no location, and keep that of an earlier result.
+    if location.get("time", 0) < result["good"] or not {"folder", "config", "snapshot"} <= set(location):
+        folder = f"data/{current_key(key, bucket.repositories())}"
+        has_snapshot = bool(bucket.objects(f"{folder}/snapshots"))
+    else:
+        folder = location["folder"]
+        has_config = bucket.digest(f"{folder}/config") == location["config"]
+        has_snapshot = has_config and not altered_object(bucket, folder, [location["snapshot"]])
+    return has_snapshot and not opening_damage(Repository(settings, folder), bucket)
 
 
 def open_probe(settings: Settings) -> None:

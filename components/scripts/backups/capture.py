@@ -10,7 +10,7 @@ from backups import BackupError
 from backups.freeze import copy_in_pause_with_retries, prepare_copy, require_no_writes
 from backups.job_runs import JOB_RETRIES, JobRuns, between_runs
 from backups.journal import Journal
-from backups.restic import Repository
+from backups.restic import UNFINISHED, Repository
 from backups.settings import Settings
 from backups.sources import Source, disk_usage, has_files, writers_of
 from model.backups import PAUSE
@@ -68,7 +68,7 @@ class Capture:
             self.settings, source.folder, max(1, disk_usage(path)) if has_files(path) else 0
         )
 
-        tags = f"owner={self.settings.owner},size={repository.size}"
+        tags = f"owner={self.settings.owner},size={repository.size},{UNFINISHED}"
         # A write through mmap may change no timestamp, so only `live` data is compared by timestamps.
         flags = ["--force"] if source.target.mode == PAUSE else []
         flags += ["--host", self.node, "--tag", tags, "--time", time.strftime("%F %T", time.gmtime(taken_at))]

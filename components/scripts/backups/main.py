@@ -1,30 +1,19 @@
 """The command line has the node's name, and then `set-up`, `clean-up`, `first`, or nothing to back up all."""
 
 import sys
-from collections.abc import Iterator
-from contextlib import contextmanager
 
 from backups import BackupError, WrongPassword
 from backups.bucket import Bucket
-from backups.first import (
-    FIRST_BACKUPS,
-    HANDLED,
-    handling_plan_as_manager,
-    handling_plan_as_worker,
-    keys_without_backup,
-)
-from backups.freeze import release
-from backups.journal import STARTED, Journal, try_lock_journal
-from backups.ownership import keep_ownership, owner_to_set_up
-from backups.plan import current_plan, swarm_if_manager
+from backups.first import FIRST_BACKUPS, HANDLED
+from backups.ownership import owner_to_set_up
 from backups.restic import Repository
 from backups.results import CACHE
-from backups.settings import Settings, is_set_up_for, load_settings, parse_settings
-from backups.take import ERRORS, Run
+from backups.runs import back_up_all_data, catch_up, clean_up
+from backups.settings import Settings, is_set_up_for, parse_settings
+from backups.take import ERRORS
 from shared.progress import fail
 
 OLDEST_RESTIC = (0, 14)
-INTERRUPTED = "it was interrupted. Run `digitalocean-swarm volumes backup`"
 
 
 def main() -> None:
@@ -37,7 +26,7 @@ def main() -> None:
         elif action == ["clean-up"]:
             clean_up(node)
         elif action == ["first"]:
-            back_up_new_data(node)
+            catch_up(node)
         else:
             back_up_all_data(node)
     except ERRORS as error:
@@ -76,78 +65,3 @@ def set_up(node: str, settings: Settings) -> None:
     # These files describe the bucket and the prefix that were set before.
     for file in (CACHE, FIRST_BACKUPS, HANDLED):
         file.unlink(missing_ok=True)
-
-
-def back_up_all_data(node: str) -> None:
-    """Backs up all data of this node, and exits with status 1 if any backup has failed."""
-    # The time limit of the other unit bounds this wait.
-    try_lock_journal(may_wait=True)
-    STARTED.touch()
-    with journalled_run(node) as run:
-        keep_ownership(run.settings)
-        run.take_all(*current_plan(node, run.bucket))
-    sys.exit(bool(run.errors))
-
-
-def back_up_new_data(node: str) -> None:
-    """Backs up the data of this node that has no backup yet. Does nothing while another backup is running."""
-    if not try_lock_journal(may_wait=False):
-        return
-
-    settings, swarm = load_settings(), swarm_if_manager(node)
-    bucket = Bucket(settings.storage)
-    # A manager makes the backup plan, and a worker reads it from the bucket. None means that nothing is new.
-    handling_plan = (
-        handling_plan_as_manager(node, settings, swarm) if swarm else handling_plan_as_worker(bucket)
-    )
-    with handling_plan as plan:
-        if plan and (keys := keys_without_backup(bucket, plan)):
-            keep_ownership(settings)
-            with journalled_run(node) as run:
-                run.take_all(plan, is_trusted=swarm is not None, only=keys)
-
-
-@contextmanager
-def journalled_run(node: str) -> Iterator[Run]:
-    """Cleans up after the previous backup, and yields a new run. If the `with` block fails, saves the error
-    in the journal on this node's disk, where `status` finds it, and exits."""
-    journal = Journal.load()
-    release(journal)
-    run = Run(node, load_settings(), Journal(paths=journal.paths, unreported=journal.unreported))
-
-    try:
-        run.journal.announce("starting")
-        yield run
-        run.journal.unreported = ""
-    except ERRORS as error:
-        run.journal.unreported = str(error)
-        run.log(f"error: {error}")
-
-    run.journal.announce("")
-    if run.journal.unreported:
-        sys.exit(1)
-
-
-def clean_up(node: str) -> None:
-    """Resumes the containers of a backup that was killed, deletes its copies, and reports it."""
-    if not try_lock_journal(may_wait=False):
-        return
-
-    journal = Journal.load()
-    release(journal)
-    # A backup that ends normally clears its current step.
-    if not journal.step:
-        return
-
-    # Save the error on the disk first, in case the bucket is unreachable.
-    run = Run(node, load_settings(), journal)
-    run.log(f"error: the backup failed: {INTERRUPTED}")
-    journal.unreported = INTERRUPTED
-    journal.announce("")
-
-    run.errors = dict.fromkeys(journal.pending, INTERRUPTED)
-    for key in run.errors:
-        run.report(key)
-    if run.errors:
-        journal.unreported = ""
-        journal.save()

@@ -5,9 +5,12 @@ fill the bucket again, but the new file records the loss until the user has been
 """
 
 import time
+from typing import Optional
 
 from backups import BackupError
+from backups.audit import damage_by_restic, open_probe, opening_damage
 from backups.bucket import Bucket
+from backups.journal import FOLDER
 from backups.restic import Repository
 from backups.settings import Settings
 from client.parse import iso_time
@@ -15,9 +18,17 @@ from shared.engine import Json
 from shared.storage import Storage
 
 UNKNOWN_OWNER = "unknown"
+# Exists while the set-up has yet to write owner.json, because the bucket has refused writes.
+UNFINISHED_SET_UP = FOLDER / "volume-backups-set-up.json"
 AFTER_A_LOSS = (
     "Make sure that the bucket exists, and has no expiry rule. Then run `digitalocean-swarm volumes backup`"
 )
+
+
+def read_owner(bucket: Bucket) -> Json:
+    """Returns the content of owner.json, or an empty dictionary if that file is gone or damaged."""
+    owner = bucket.read("owner")
+    return owner if "id" in owner else {}
 
 
 def loss_text(storage: Storage, evidence: str) -> str:
@@ -30,12 +41,19 @@ def loss_in(storage: Storage, owner: Json) -> str:
     return loss_text(storage, evidence) if evidence else ""
 
 
-def require_ownership(settings: Settings, seconds: float = Bucket.seconds) -> None:
+def damages_in(owner: Json) -> list[str]:
+    """Describes each repository that was set aside, according to the content of owner.json."""
+    return sorted(owner.get("damaged", {}).values())
+
+
+def require_ownership(
+    settings: Settings, seconds: float = Bucket.seconds, bucket: Optional[Bucket] = None
+) -> None:
     """Fails unless the bucket's owner.json exists and names this cluster.
 
-    seconds: the timeout of the request.
+    seconds: the timeout of the request, unless the caller has a `bucket` with its own limits.
     """
-    owner = Bucket(settings.storage, seconds).read("owner")
+    owner = read_owner(bucket or Bucket(settings.storage, seconds))
     if not owner:
         raise BackupError(f"{loss_in(settings.storage, owner)}. {AFTER_A_LOSS}")
     refuse_other_owner(settings, owner)
@@ -70,7 +88,7 @@ def owner_to_set_up(settings: Settings, was_set_up: bool) -> Json:
     was_set_up: whether this node has used the prefix before. If so, a missing owner.json was lost.
     """
     bucket = Bucket(settings.storage)
-    owner = bucket.read("owner")
+    owner = read_owner(bucket)
     if not owner and was_set_up and settings.take_over != UNKNOWN_OWNER:
         owner = owner_after_loss(settings)
     elif not owner:
@@ -83,11 +101,17 @@ def owner_to_set_up(settings: Settings, was_set_up: bool) -> Json:
     return {**owner, "id": settings.owner, "generation": settings.generation}
 
 
-def keep_ownership(settings: Settings) -> None:
+def keep_ownership(settings: Settings, bucket: Optional[Bucket] = None) -> None:
     """Fails unless this cluster owns its prefix in the bucket. Writes owner.json again if that file is lost,
-    or names an earlier generation of the cluster."""
-    bucket = Bucket(settings.storage)
-    stored = bucket.read("owner")
+    or names an earlier generation of the cluster. Finishes a set-up during which the bucket refused writes."""
+    bucket = bucket or Bucket(settings.storage)
+    # Only a set-up may take over. Otherwise two clusters that name each other would take turns.
+    if UNFINISHED_SET_UP.exists():
+        bucket.write("owner", owner_to_set_up(settings, was_set_up=True))
+        open_probe(settings)
+        UNFINISHED_SET_UP.unlink(missing_ok=True)
+
+    stored = read_owner(bucket)
     owner = stored or owner_after_loss(settings)
     refuse_other_owner(settings, owner)
 
@@ -105,14 +129,14 @@ def owner_after_loss(settings: Settings) -> Json:
         times_and_owners = [
             (snapshot.time, snapshot.owner)
             for repository in repositories
-            if repository.exists
+            if not (opening_damage(repository) or damage_by_restic(repository, "list", "keys"))
             for snapshot in repository.snapshots()
             if snapshot.owner
         ]
     except BackupError as error:
+        loss = loss_in(settings.storage, {})
         raise BackupError(
-            f"{loss_in(settings.storage, {})}, and {error}. {AFTER_A_LOSS}. If the bucket's remaining files"
-            " are damaged, set another `volumeBackups.prefix`"
+            f"{loss}, and {error}. {AFTER_A_LOSS}", f"{loss}, and {error.public_message}"
         ) from error
 
     _, newest_owner_id = max(times_and_owners, default=(0, settings.owner))
@@ -125,20 +149,33 @@ def loss_note(missing: str) -> str:
 
 
 def record_loss(bucket: Bucket, name: str) -> None:
-    """Notes in owner.json that the backups of `name` are gone, unless the file already describes a loss."""
-    owner = bucket.read("owner")
+    """Notes in owner.json that a backup of `name` is gone, unless the file already describes a loss."""
+    owner = read_owner(bucket)
     if owner and "lost" not in owner:
-        bucket.write("owner", {**owner, "lost": loss_note(f"at least the repository of {name}")})
+        bucket.write("owner", {**owner, "lost": loss_note(f"at least the last backup of {name}")})
+
+
+def record_damage(bucket: Bucket, name: str, folder: str, damage: str, new_folder: str) -> str:
+    """Notes in owner.json that the repository `folder` of the data `name` is set aside. Returns the note."""
+    prefix = bucket.storage.prefix
+    note = (
+        f"the backups of {name} from before {iso_time(time.time())} may be lost, because their repository"
+        f" {prefix}/{folder} is damaged: {damage}. New backups go to {prefix}/{new_folder}. The damaged"
+        " repository stays in the bucket until you delete it"
+    )
+    if owner := read_owner(bucket):
+        bucket.write("owner", {**owner, "damaged": {**owner.get("damaged", {}), folder: note}})
+    return note
 
 
 def end_loss(settings: Settings) -> str:
-    """Clears the note in the bucket's owner.json that backups were lost, and recreates the repository that
-    tests the password. Returns a description of the loss, or an empty string if there was none."""
+    """Clears the notes in the bucket's owner.json that backups were lost or damaged, and recreates the
+    repository that tests the password. Returns those notes, or an empty string if there were none."""
     bucket = Bucket(settings.storage)
-    owner = bucket.read("owner")
-    loss = loss_in(settings.storage, owner)
-    if owner.pop("lost", None):
+    owner = read_owner(bucket)
+    notes = "; ".join(filter(None, [loss_in(settings.storage, owner), *damages_in(owner)]))
+    if owner and notes:
         refuse_other_owner(settings, owner)
-        Repository(settings, "probe").open()
-        bucket.write("owner", owner)
-    return loss
+        open_probe(settings)
+        bucket.write("owner", {key: owner[key] for key in owner if key not in ("lost", "damaged")})
+    return notes

@@ -181,10 +181,6 @@ class Repository:
     def exists(self) -> bool:
         return Bucket(self.settings.storage).has(f"{self.folder}/config")
 
-    def open(self) -> None:
-        """Creates the repository, or removes the locks of backups that were killed."""
-        self.run("unlock" if self.exists else "init")
-
     def snapshots(self) -> list[Snapshot]:
         """Returns the snapshots, oldest first. Writes nothing, not even a lock."""
         listed = json.loads(self.run("snapshots", "--json", "--no-lock", "--no-cache")) or []

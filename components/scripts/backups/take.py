@@ -6,18 +6,23 @@ import subprocess
 import time
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from threading import Lock
 from typing import Optional
 
 from backups import BackupError
+from backups.audit import can_be_listed
 from backups.bucket import Bucket
-from backups.capture import Capture
+from backups.capture import Capture, Captured
+from backups.destination import Destination, open_destination
 from backups.freeze import MIB, release
 from backups.job_runs import JOB_RETRIES, JobRuns, JobStarted, following_runs
 from backups.journal import Journal
 from backups.ownership import record_loss, require_ownership
 from backups.plan import BackupPlan
-from backups.restic import GOOD, INCOMPLETE, INCOMPLETE_JOB, SPARE, Repository
+from backups.restic import GOOD, INCOMPLETE, INCOMPLETE_JOB, SPARE, UNFINISHED, Repository
+from backups.retention import backup_before_shrinking, prune, restore_command
+from backups.retries import Retries
 from backups.settings import Settings
 from backups.sources import Source, containers, groups_of, sources_of
 from client.parse import iso_time
@@ -25,14 +30,14 @@ from client.timers import next_runs
 from model.backups import Target
 from model.incomplete_jobs import UNKNOWN_JOB, find_incomplete_jobs, outcomes_for
 from model.mounts import is_path
-from model.snapshots import expired, shrinkages
-from shared.engine import EngineError
+from model.snapshots import Snapshot
+from shared.engine import EngineError, Json
 from shared.progress import say
+from shared.s3 import RESTIC_RETRY_SECONDS
 
 ERRORS = (BackupError, EngineError, OSError, subprocess.SubprocessError)
-# Each backup reads a part of the repository back, and all parts in turn: one part for each CHECKED_BYTES of
-# data, up to MOST_PARTS.
-CHECKED_BYTES, MOST_PARTS = 128 * MIB, 30
+# A longer outage of the storage fails the backup, which is then repeated.
+OUTAGE_SECONDS = 30
 # A backup waits for a gap between the runs of a job until the next backup is due, within these limits.
 SHORTEST_WAIT, LONGEST_WAIT = 60, 3600
 
@@ -46,16 +51,29 @@ class Group:
 
 
 class Run:
-    def __init__(self, node: str, settings: Settings, journal: Journal) -> None:
+    def __init__(self, node: str, settings: Settings, journal: Journal, retries: Retries) -> None:
         self.node = node
         self.settings = settings
         self.journal = journal
-        self.bucket = Bucket(settings.storage)
+        self.retries = retries
+        self.bucket = Bucket(
+            settings.storage,
+            throttled_seconds=RESTIC_RETRY_SECONDS,
+            outage_seconds=OUTAGE_SECONDS,
+            on_wait=self.announce_wait,
+        )
         # By the key of a target.
         self.errors: dict[str, str] = {}
         self.public_errors: dict[str, str] = {}
         self.warnings: dict[str, str] = {}
-        self.taken: dict[str, int] = {}
+        self.shrinkages: dict[str, Json] = {}
+        # When the new good backup was taken, and where it is.
+        self.locations: dict[str, Json] = {}
+        # The keys of the data that has got no new backup because of an error, and so is tried again.
+        self.unfinished: set[str] = set()
+        # Why the bucket has not accepted a result.
+        self.report_errors: list[Exception] = []
+        self.announcing = Lock()
 
     def take_all(self, plan: BackupPlan, is_trusted: bool, only: Optional[Collection[str]] = None) -> None:
         """Backs up the data that the plan lists for this node, and reports each result to the bucket.
@@ -65,6 +83,7 @@ class Run:
         """
         targets, journal, local_containers = plan.local_targets(), self.journal, list(containers())
         journal.pending = [target.key for target in targets if only is None or target.key in only]
+        self.retries.save({*journal.pending, *(() if only is None else self.retries.keys)})
         # Remember the host paths that containers write to. An untrusted plan may name only these paths.
         journal.paths = sorted(
             {
@@ -79,7 +98,7 @@ class Run:
             with self.recording_errors([target]):
                 sources += self.find_sources(target, is_trusted)
             if target.key in journal.pending and all(source.target is not target for source in sources):
-                self.report(target.key)
+                self.try_to_report(target.key)
 
         # Back up together the data that shares a container.
         groups = groups_of(sources, [container for container in local_containers if container.has_process])
@@ -92,6 +111,9 @@ class Run:
                 ],
                 runs,
             )
+
+        if self.report_errors:
+            raise self.report_errors[0]
 
     def take_between_runs(self, groups: list[Group], runs: JobRuns) -> None:
         """Backs up each group of data at a time when no job writes to it, or else at the deadline. Data that
@@ -127,7 +149,7 @@ class Run:
             # Report each target that has no more data in the queue.
             remaining_keys = {source.target.key for queued in groups for source in queued.sources}
             for key in {source.target.key for source in group.sources} - remaining_keys:
-                self.report(key)
+                self.try_to_report(key)
 
     def find_sources(self, target: Target, is_trusted: bool) -> list[Source]:
         """Finds a target's data on the disk. Fails if data that had a backup is gone, or if a plan from the
@@ -150,145 +172,155 @@ class Run:
         return sources
 
     def take(self, group: Sequence[Source], runs: JobRuns, may_retry: bool) -> None:
-        """Backs up one group of data: copies and uploads the files, checks the repositories, tags each
+        """Backs up one group of data: verifies the repositories, copies and uploads the files, tags each
         snapshot as good or incomplete, and deletes expired snapshots.
 
         may_retry: whether to raise JobStarted if a job writes to the data during the copy.
         """
-        self.journal.announce(f"preparing {', '.join(source.name for source in group)}")
+        destinations = []
         for source in group:
-            self.open_repository(source)
-
-        captured = Capture(self.node, self.settings, self.journal).take(group, runs, may_retry)
-        uploads, taken_at, pause_note = captured.uploads, captured.taken_at, captured.pause_note
-        release(self.journal)
-
-        for source, (repository, _) in zip(group, uploads):
-            self.verify_repository(source, repository)
-        require_ownership(self.settings)
-
-        # Tag the snapshots. A failed job is an error for data that only jobs write to. It is a warning if a
-        # service also writes to the data, or if the data is an unused (spare) copy from a restore.
-        for source, (repository, snapshot) in zip(group, uploads):
-            incomplete_jobs = self.incomplete_jobs(source, repository, runs.plan, captured.failures[source])
-            reasons = ", and ".join(incomplete_jobs.values())
-            is_spare = source.name in runs.plan.spare
-            is_incomplete = (
-                bool(incomplete_jobs) and not runs.has_long_running_writer(source) and not is_spare
-            )
-            tags = [INCOMPLETE if is_incomplete else GOOD, *(INCOMPLETE_JOB + job for job in incomplete_jobs)]
-            repository.run("tag", "--add", ",".join([*tags, SPARE] if is_spare else tags), snapshot)
-
-            if is_incomplete:
-                self.add_error(
-                    source.target,
-                    f"{reasons}, so the copy taken at {iso_time(taken_at)} is marked as incomplete."
-                    f" {incomplete_backup_advice(source, repository, runs, incomplete_jobs)}",
-                )
-                continue
-
-            self.taken[source.target.key] = taken_at
-            self.log(f"{source.name} is backed up ({math.ceil(repository.size / MIB)} MiB{pause_note})")
-            if reasons:
-                self.warnings[source.target.key] = reasons
-                self.log(f"warning: {reasons}, so that job's files in {source.name} may be incomplete")
-
-        for source, (repository, _) in zip(group, uploads):
             with self.recording_errors([source.target]):
-                self.prune_and_check_size(source, repository, taken_at)
+                destinations.append(self.open_repository(source))
+        if not destinations:
+            return
 
-    def open_repository(self, source: Source) -> None:
-        """Prepares a source's restic repository. Records a loss if the repository of an earlier successful
-        backup is gone."""
-        repository, target = Repository(self.settings, source.folder), source.target
+        self.journal.announce(f"preparing {', '.join(source.name for source in destinations)}")
+        captured = Capture(self.node, self.settings, self.journal).take(destinations, runs, may_retry)
+        release(self.journal)
+        require_ownership(self.settings, bucket=self.bucket)
+
+        for destination, (repository, snapshot_id) in zip(destinations, captured.uploads):
+            with self.recording_errors([destination.target]):
+                self.finish_backup(destination, repository, snapshot_id, captured, runs)
+
+    def open_repository(self, source: Source) -> Destination:
+        """Finds or creates a sound repository for a source. Records a loss if the last good backup is gone."""
+        self.journal.announce(f"checking the earlier backups of {source.name}")
+        target = source.target
         # The volumes of a template share one result, which says nothing about a new volume.
-        lacks_repository = not (target.patterns or repository.exists)
-        if lacks_repository and self.bucket.read(f"results/{target.key}").get("good"):
+        result = {} if target.patterns else self.bucket.read(f"results/{target.key}")
+        is_lost = result.get("good") and not can_be_listed(self.settings, self.bucket, target.key, result)
+
+        destination, damage = open_destination(self.settings, self.bucket, source)
+        if damage:
+            self.log(f"warning: {damage}")
+        elif is_lost:
             record_loss(self.bucket, source.name)
-        repository.open()
+        return destination
 
-    def incomplete_jobs(
-        self, source: Source, repository: Repository, plan: BackupPlan, failures: Mapping[str, str]
-    ) -> dict[str, str]:
-        """Returns the jobs whose output may be incomplete in a new backup of `source`, each with the reason.
-        A job that was marked in the previous snapshot stays marked until it succeeds.
-
-        failures: by job name, the problem seen during this backup, or an empty string for a success.
-        """
-        # Data may outlive the swarm that has recorded its jobs' outcomes.
-        previously_marked_jobs: Sequence[str] = ()
-        if source.name not in plan.restored:
-            deleted_at = self.bucket.read("deleted").get(source.name, 0)
-            earlier_snapshots = [
-                snapshot
-                for snapshot in repository.snapshots()
-                if snapshot.is_listed and snapshot.time > deleted_at
-            ]
-            previously_marked_jobs = earlier_snapshots[-1].incomplete_jobs if earlier_snapshots else ()
-
-        outcomes = outcomes_for(plan.outcomes, source.target.name)
-        outcomes |= {job: not failure for job, failure in failures.items()}
-        return {
-            job: failures.get(job)
-            or f"the last run of {'a job' if job == UNKNOWN_JOB else job} on these files did not succeed"
-            for job in find_incomplete_jobs(outcomes, previously_marked_jobs)
-        }
-
-    def verify_repository(self, source: Source, repository: Repository) -> None:
-        """Verifies a repository, and reads one part of its data back. Successive backups read all parts."""
+    def finish_backup(
+        self, source: Destination, repository: Repository, snapshot_id: str, captured: Captured, runs: JobRuns
+    ) -> None:
+        """Verifies and tags an uploaded snapshot, compares it with the earlier ones, and prunes those."""
         self.journal.announce(f"checking {source.name}")
-        parts = min(MOST_PARTS, 1 + repository.size // CHECKED_BYTES)
-        # Only successes count, so a damaged part is read again until it is repaired.
-        part = 1 + self.bucket.read(f"results/{source.target.key}").get("successes", 0) % parts
-
-        try:
-            repository.run("check", f"--read-data-subset={part}/{parts}")
-        except BackupError as error:
-            raise BackupError(
-                f"{error}. If this repeats, the repository is damaged: set another `volumeBackups.prefix`",
-                error.public_message,
-            ) from error
-
-    def prune_and_check_size(self, source: Source, repository: Repository, taken_at: int) -> None:
-        """Deletes expired snapshots. Then fails if the new snapshot shows that the data has become empty, or
-        warns if the data has shrunk by more than half.
-
-        taken_at: the Unix time of the new snapshot.
-        """
+        source.verify_upload()
         snapshots, deleted_at = repository.snapshots(), self.bucket.read("deleted").get(source.name, 0)
-        if old := expired(snapshots, self.settings.keep_days, deleted_at):
-            repository.run("forget", "--prune", *(snapshot.id for snapshot in old))
+        uploaded = next((snapshot for snapshot in snapshots if snapshot.id.startswith(snapshot_id)), None)
+        if not uploaded:
+            raise BackupError("restic does not list the new backup. Run `digitalocean-swarm volumes backup`")
+        has_history = any(snapshot.is_good for snapshot in snapshots)
+        set_aside = [] if has_history else source.earlier_snapshots(self.log)
 
-        for before, after in shrinkages(snapshots)[:1]:
-            # Ignore a shrinkage in an earlier backup, and a shrinkage that the user caused by deleting the
-            # data.
-            if after.time != taken_at or before.time <= deleted_at:
-                return
-            if not after.size:
-                raise BackupError(
-                    "the data has become empty. Its last backups with files are kept. If the files were"
-                    f" lost, restore them with `digitalocean-swarm volumes restore {source.name}`"
-                )
-            self.log(
-                f"warning: {source.name} has shrunk by more than half, so the backup taken at"
-                f" {iso_time(before.time)} is kept"
+        earlier = [snapshot for snapshot in set_aside + snapshots if snapshot.is_listed]
+        jobs = incomplete_jobs(source, earlier, deleted_at, runs.plan, captured.failures[source])
+        new = self.tag(source, repository, uploaded, jobs, runs)
+        snapshots = [new if snapshot == uploaded else snapshot for snapshot in snapshots]
+
+        reasons, key = ", and ".join(jobs.values()), source.target.key
+        if new.is_incomplete:
+            self.add_error(
+                source.target,
+                f"{reasons}, so the copy taken at {iso_time(captured.taken_at)} is marked as incomplete."
+                f" {incomplete_backup_advice(source, earlier, runs, jobs)}",
             )
+        else:
+            self.locations[key] = {
+                "time": captured.taken_at,
+                "folder": source.folder,
+                "config": source.inventory.config,
+                "snapshot": source.tagged_snapshot(),
+            }
+            self.log(f"{source.name} is backed up ({math.ceil(new.size / MIB)} MiB{captured.pause_note})")
+            if reasons:
+                self.warnings[key] = reasons
+                self.log(f"warning: {reasons}, so that job's files in {source.name} may be incomplete")
+        if error := captured.database_errors.get(source):
+            self.add_error(source.target, str(error), error.public_message)
+
+        if before := backup_before_shrinking(set_aside + snapshots, new, deleted_at):
+            self.note_shrinkage(source, before, new)
+        # The backup exists, and repeating it would end the report of a shrinkage.
+        with self.recording_errors([source.target], is_repeated=False):
+            prune(repository, snapshots, deleted_at, self.log)
+            source.finish()
+
+    def tag(
+        self, source: Source, repository: Repository, snapshot: Snapshot, jobs: Collection[str], runs: JobRuns
+    ) -> Snapshot:
+        """Tags a snapshot as good or incomplete, and returns it as it is then, but with its former ID.
+
+        jobs: the jobs whose output may be incomplete. They make the snapshot incomplete, unless a service
+        also writes to the data, or the data is an unused (spare) copy from a restore.
+        """
+        is_spare = source.name in runs.plan.spare
+        is_incomplete = bool(jobs) and not runs.has_long_running_writer(source) and not is_spare
+        tags = [INCOMPLETE if is_incomplete else GOOD, *(INCOMPLETE_JOB + job for job in jobs)]
+        tags += [SPARE] if is_spare else []
+        repository.run(
+            "tag", "--add", ",".join(tags), "--remove", UNFINISHED, snapshot.id, on_wait=self.announce_wait
+        )
+        return replace(
+            snapshot,
+            is_good=not is_incomplete,
+            is_incomplete=is_incomplete,
+            incomplete_jobs=tuple(jobs),
+            is_spare=is_spare,
+            is_unfinished=False,
+        )
+
+    def note_shrinkage(self, source: Source, before: Snapshot, after: Snapshot) -> None:
+        """Records an error if the data has become empty, and otherwise a problem of a successful backup."""
+        command = restore_command(source.name, before.time)
+        if not after.size:
+            self.add_error(
+                source.target,
+                "the data has become empty. Its last backups with files are kept. If the files were"
+                f" lost, restore them with `{command}`",
+            )
+            return
+
+        percent = 100 * (before.size - after.size) // before.size
+        what = f"{source.name} has shrunk by {percent} % since its backup of {iso_time(before.time)}"
+        fix = f"That backup is kept. If files were lost, restore them with `{command}`"
+        self.shrinkages[source.target.key] = {"time": after.time, "what": what, "fix": fix}
+        self.log(f"warning: {what}. {fix}")
 
     @contextmanager
-    def recording_errors(self, targets: Sequence[Target]) -> Iterator[None]:
-        """Records an error of some data, so that the node's other data is still backed up."""
+    def recording_errors(self, targets: Sequence[Target], is_repeated: bool = True) -> Iterator[None]:
+        """Records an error of some data, so that the node's other data is still backed up.
+
+        is_repeated: whether the error makes the node try the backup again.
+        """
         try:
             yield
         except ERRORS as error:
-            public_reason = error.public_message if isinstance(error, BackupError) else ""
             for target in targets:
-                self.add_error(target, str(error), public_reason)
+                self.add_error(target, str(error), public_message_of(error))
+                if is_repeated:
+                    self.unfinished.add(target.key)
 
     def add_error(self, target: Target, reason: str, public_reason: str = "") -> None:
         """public_reason: what an alert may say, if that is less than `reason`."""
         self.errors[target.key] = reason
         self.public_errors[target.key] = public_reason or reason
         self.log(f"error: the backup of {target.name} failed: {reason}")
+
+    def try_to_report(self, key: str) -> None:
+        """Reports a result. If that fails, the other data is still backed up, and `take_all` fails last."""
+        try:
+            self.report(key)
+        except ERRORS as error:
+            self.report_errors.append(error)
 
     def report(self, key: str) -> None:
         """Writes the result of one target's backup to the bucket, and removes the target from the journal."""
@@ -299,37 +331,76 @@ class Run:
             "warning": self.warnings.get(key, ""),
             "time": time.time(),
         }
-        if key in self.taken and key not in self.errors:
-            result |= {"good": self.taken[key], "successes": result.get("successes", 0) + 1}
+        if location := self.locations.get(key):
+            result |= {"location": location, "shrinkage": self.shrinkages.get(key, {})}
+            if key not in self.errors:
+                result |= {"good": location["time"], "successes": result.get("successes", 0) + 1}
 
         self.bucket.write(f"results/{key}", result)
         self.journal.pending = [other for other in self.journal.pending if other != key]
+        others = set(self.retries.keys) - {key}
+        self.retries.save(others | {key} if key in self.unfinished else others)
+
+    def announce_wait(self, activity: str) -> None:
+        # Several threads read objects back, and may wait at once.
+        with self.announcing:
+            if activity != self.journal.step:
+                say(self.node, activity)
+                self.journal.announce(activity)
 
     def log(self, line: str) -> None:
         say(self.node, line)
         self.journal.lines.append(line)
 
 
+def public_message_of(error: Exception) -> str:
+    """Returns what an alert may say about an error."""
+    return error.public_message if isinstance(error, BackupError) else str(error)
+
+
+def incomplete_jobs(
+    source: Source,
+    earlier: Sequence[Snapshot],
+    deleted_at: float,
+    plan: BackupPlan,
+    failures: Mapping[str, str],
+) -> dict[str, str]:
+    """Returns the jobs whose output may be incomplete in a new backup of `source`, each with the reason. A
+    job that was marked in the previous snapshot stays marked until it succeeds.
+
+    earlier: the source's earlier backups, oldest first.
+    deleted_at: when the user last deleted the data, or 0.
+    failures: by job name, the problem seen during this backup, or an empty string for a success.
+    """
+    # Data may outlive the swarm that has recorded its jobs' outcomes.
+    has_same_files = earlier and earlier[-1].time > deleted_at and source.name not in plan.restored
+    previously_marked_jobs = earlier[-1].incomplete_jobs if has_same_files else ()
+
+    outcomes = outcomes_for(plan.outcomes, source.target.name)
+    outcomes |= {job: not failure for job, failure in failures.items()}
+    return {
+        job: failures.get(job)
+        or f"the last run of {'a job' if job == UNKNOWN_JOB else job} on these files did not succeed"
+        for job in find_incomplete_jobs(outcomes, previously_marked_jobs)
+    }
+
+
 def incomplete_backup_advice(
-    source: Source, repository: Repository, runs: JobRuns, incomplete_jobs: Collection[str]
+    source: Source, earlier: Sequence[Snapshot], runs: JobRuns, jobs: Collection[str]
 ) -> str:
     """Returns advice on how to get a complete backup of data that these jobs may have left half written. The
     advice depends on whether all those jobs are still deployed."""
-    if {job.name for job in runs.jobs_of([source])}.issuperset(incomplete_jobs):
+    if {job.name for job in runs.jobs_of([source])}.issuperset(jobs):
         return (
             "Take a backup after a successful run. If a run takes long, set `volumeBackups.schedule` to a"
             " later time"
         )
 
-    name = shlex.quote(source.name)
-    complete = [
-        snapshot for snapshot in repository.snapshots() if snapshot.is_good and not snapshot.incomplete_jobs
-    ]
+    complete = [snapshot for snapshot in earlier if snapshot.is_good and not snapshot.incomplete_jobs]
     restore = ""
-    if times := [iso_time(snapshot.time) for snapshot in complete if snapshot.size]:
-        command = f"digitalocean-swarm volumes restore {name} --at {times[-1]}"
-        restore = f" `{command}` brings the last complete files back, and"
+    if times := [snapshot.time for snapshot in complete if snapshot.size]:
+        restore = f" `{restore_command(source.name, times[-1])}` brings the last complete files back, and"
     return (
         f"Deploy that job, and take a backup after a successful run. If the job was removed,{restore}"
-        f" `digitalocean-swarm volumes remove {name}` deletes the data"
+        f" `digitalocean-swarm volumes remove {shlex.quote(source.name)}` deletes the data"
     )

@@ -2,14 +2,17 @@
 
 import re
 from collections.abc import Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
-from itertools import takewhile
+from itertools import compress, takewhile
+from typing import Optional
 
 from backups import BackupError
+from backups.audit import can_be_listed
 from backups.bucket import SHORT_SECONDS, Bucket
-from backups.ownership import AFTER_A_LOSS, loss_in, loss_text
+from backups.ownership import AFTER_A_LOSS, damages_in, loss_in, loss_text
 from backups.results import Results
-from backups.settings import load_settings
+from backups.settings import Settings, load_settings
 from checks.violation import Rule, Violation
 from client.parse import iso_time, parse_time
 from client.timers import has_volume_backups, is_overdue
@@ -22,6 +25,11 @@ MISSED = {
     "backup": "the last two scheduled backups were missed",
     "snapshots": "the last two scheduled runs did not take a snapshot of each volume",
 }
+AFTER_DAMAGE = (
+    "`digitalocean-swarm volumes backups` lists the remaining backups. Make sure that the bucket has no expiry"
+    " rule. Then run `digitalocean-swarm volumes backup`, which ends this report"
+)
+END_OF_SHRINKAGE = "Otherwise run `digitalocean-swarm volumes backup`, which ends this report"
 
 
 def overdue_backups(swarm: Swarm) -> Iterator[Violation]:
@@ -50,6 +58,10 @@ class BackupState:
     loss: str = ""
     # The start of `error`, without the output of programs.
     public_error: str = ""
+    # A description of each repository in the bucket that was set aside.
+    damages: Sequence[str] = ()
+    # How much the data has shrunk before its last backup, and what to do about that.
+    shrinkage: Optional[tuple[str, str]] = None
 
 
 def volume_backups(swarm: Swarm, may_cache: bool = False) -> list[BackupState]:
@@ -65,24 +77,20 @@ def volume_backups(swarm: Swarm, may_cache: bool = False) -> list[BackupState]:
     cache = Results(swarm.now, may_cache)
 
     try:
-        bucket = Bucket(load_settings().storage, SHORT_SECONDS)
+        settings = load_settings()
+        bucket = Bucket(settings.storage, SHORT_SECONDS)
         owner, plan = cache.read(bucket, ["owner", "plan"])
         results = cache.read(bucket, [f"results/{target.key}" for target in targets])
-        # Alerts save this request, and learn of a single lost repository from the next backup.
-        gone = (
-            targets
-            if not owner
-            else []
-            if may_cache
-            else targets_with_lost_repository(bucket, targets, results)
-        )
+        # Alerts save these requests, and learn of a single lost backup from the next backup.
+        gone = targets if not owner else [] if may_cache else unlisted(settings, bucket, targets, results)
     except BackupError as failure:
         return states + [BackupState(target, "unknown", error=str(failure)) for target in targets]
 
     # Describe any backups that have disappeared from the bucket.
-    loss = loss_in(bucket.storage, owner)
+    loss, damages = loss_in(bucket.storage, owner), damages_in(owner)
     if gone and not loss:
-        loss = loss_text(bucket.storage, f"those of {', '.join(target.name for target in gone)} are gone")
+        names = ", ".join(target.name for target in gone)
+        loss = loss_text(bucket.storage, f"the last backup of {names} is gone or damaged")
 
     # A volume's next backup is due counting from its last attempt, or from when it was first scheduled.
     times = [
@@ -92,10 +100,10 @@ def volume_backups(swarm: Swarm, may_cache: bool = False) -> list[BackupState]:
     overdue = set(takewhile(lambda since: is_overdue("volume-backups", since, swarm.now), sorted(set(times))))
 
     for target, result, since in zip(targets, results, times):
+        error, public_error = result.get("error", ""), public_error_in(result)
         if target in gone or (loss and not result):
-            states.append(BackupState(target, "lost", loss=loss))
+            states.append(BackupState(target, "lost", "", error, "", loss, public_error, damages))
             continue
-        error = result.get("error", "")
         last_good_time = result.get("good", 0)
         state = (
             "failed" if error else "overdue" if since in overdue else "good" if last_good_time else "pending"
@@ -103,16 +111,17 @@ def volume_backups(swarm: Swarm, may_cache: bool = False) -> list[BackupState]:
         if last_good_time and not error and "warning" not in result:
             # Version 0.6.0 has recorded a time before the backup's, with which `--at` would miss it.
             last_good_time = result["time"]
-        warning = result.get("warning", "")
+        last, warning = iso_time(last_good_time), result.get("warning", "")
         states.append(
             BackupState(
-                target, state, iso_time(last_good_time), error, warning, loss, public_error_in(result)
+                target, state, last, error, warning, loss, public_error, damages, shrinkage_in(result)
             )
         )
 
     # Cache only good results, so that the next call reads each problem again.
     good_keys = [f"results/{backup.target.key}" for backup in states if backup.state == "good"]
-    cache.keep([] if loss else ["owner", *good_keys] if overdue else ["owner", "plan", *good_keys])
+    plan_keys = [] if overdue else ["plan"]
+    cache.keep([] if loss else [*([] if damages else ["owner"]), *plan_keys, *good_keys])
     return states
 
 
@@ -126,22 +135,31 @@ def public_error_in(result: Json) -> str:
     return re.sub(r"(exited with -?\d+|local copy failed): .*", r"\1", error, flags=re.DOTALL)
 
 
-def targets_with_lost_repository(
-    bucket: Bucket, targets: Sequence[Target], results: Sequence[Json]
+def shrinkage_in(result: Json) -> Optional[tuple[str, str]]:
+    """Returns the problem and its fix if the data has lost most of its size before its last good backup."""
+    shrinkage = result.get("shrinkage", {})
+    # Versions up to 0.12.0 keep the `shrinkage` of an earlier result.
+    is_current = shrinkage and shrinkage.get("time", 0) >= result.get("good", 0)
+    return (shrinkage.get("what", ""), shrinkage.get("fix", "")) if is_current else None
+
+
+def unlisted(
+    settings: Settings, bucket: Bucket, targets: Sequence[Target], results: Sequence[Json]
 ) -> list[Target]:
-    """Returns the volumes that have had a good backup, but whose restic repository is no longer in the
-    bucket. A volume name with a template has no repository, and is skipped."""
-    saved = [
-        target
-        for target, result in zip(targets, results)
-        if result.get("good") and not is_template(target.name)
-    ]
-    keys = bucket.repositories() if saved else []
-    return [target for target in saved if target.key not in keys]
+    """Returns the data that has had a good backup, which restic can no longer list. A volume name with a
+    template has no repository, and is skipped."""
+
+    def is_unlisted(target: Target, result: Json) -> bool:
+        has_backup = bool(result.get("good")) and not is_template(target.name)
+        return has_backup and not can_be_listed(settings, bucket, target.key, result)
+
+    with ThreadPoolExecutor(8) as pool:
+        return list(compress(targets, pool.map(is_unlisted, targets, results)))
 
 
 def failed_volume_backups(states: Sequence[BackupState]) -> Iterator[Violation]:
-    """Reports the volume backups that have failed, are overdue, are lost or cannot be checked."""
+    """Reports the volume backups that have failed, are overdue, are lost or cannot be checked, and the
+    data that has lost most of its size."""
     fix = "`digitalocean-swarm volumes backup` takes a backup now, and shows any error"
     for error in {backup.error for backup in states if backup.state == "unknown"}:
         yield Violation(Rule.BACKUP, "bucket", f"the backups of volumes cannot be checked: {error}", fix)
@@ -149,8 +167,14 @@ def failed_volume_backups(states: Sequence[BackupState]) -> Iterator[Violation]:
     for loss in {backup.loss for backup in states if backup.loss}:
         yield Violation(Rule.BACKUP, "bucket", loss, AFTER_A_LOSS)
 
+    if damages := sorted({damage for backup in states for damage in backup.damages}):
+        yield Violation(Rule.BACKUP, "repositories", "; ".join(damages), AFTER_DAMAGE)
+
     for backup in states:
-        if backup.state in ("failed", "overdue"):
+        if backup.shrinkage:
+            what, advice = backup.shrinkage
+            yield Violation(Rule.BACKUP, backup.target.name, what, f"{advice}. {END_OF_SHRINKAGE}")
+        if backup.state in ("failed", "overdue") or (backup.state == "lost" and backup.error):
             what = f"the backup of {backup.target.name} on {backup.target.hostname}"
             problem = (
                 f"failed: {backup.error}" if backup.error else "is overdue: two scheduled runs were missed"

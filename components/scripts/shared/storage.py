@@ -1,10 +1,12 @@
 """Signs and sends a request to a storage that speaks the S3 API."""
 
 import base64
+import functools
 import hashlib
 import hmac
 import http.client
 import re
+import ssl
 import time
 import urllib.parse
 from typing import IO, NamedTuple, Optional
@@ -50,6 +52,12 @@ class StorageError(Exception):
         self.code = code
 
 
+@functools.cache
+def tls_context() -> ssl.SSLContext:
+    """Loading the certificates costs more CPU time than a request does."""
+    return ssl.create_default_context()
+
+
 def request_storage(
     storage: Storage, method: str, key: str, body: Optional[IO[bytes]], seconds: float, **query: str
 ) -> http.client.HTTPResponse:
@@ -74,7 +82,9 @@ def request_storage(
         headers["Content-MD5"] = base64.b64encode(checksum.digest()).decode()
     where = urllib.parse.urlsplit(url)
     # Only tests use a storage without TLS.
-    connect = http.client.HTTPSConnection if where.scheme == "https" else http.client.HTTPConnection
+    connect = http.client.HTTPConnection
+    if where.scheme == "https":
+        connect = functools.partial(http.client.HTTPSConnection, context=tls_context())
     status, code = 0, ""
     try:
         connection = connect(where.netloc, timeout=seconds)

@@ -1,9 +1,11 @@
 """What a backup stores and what the checks make of it, with a bucket, restic and swarm labels in memory."""
 
+import hashlib
 import json
 import os
 from contextlib import nullcontext
 from dataclasses import replace
+from io import BytesIO
 from itertools import count
 from unittest.mock import Mock
 
@@ -17,6 +19,7 @@ from backups.journal import Journal
 from backups.main import set_up
 from backups.plan import BackupPlan, WritingJob, current_outcomes
 from backups.restic import Repository, parse_snapshot
+from backups.retries import Retries
 from backups.settings import Settings
 from backups.sources import Container, Source
 from checks import backups as checks
@@ -57,10 +60,29 @@ class Site:
             entries[str(day)] = {"id": str(day), "time": iso_time(day * 86400), "hostname": "", "tags": tags}
             return f"snapshot {day} saved"
         if verb == "tag":
-            entries[args[2]]["tags"] += args[1].split(",")
+            entries[args[-1]]["tags"].remove(restic.UNFINISHED)
+            entries[args[-1]]["tags"] += args[1].split(",")
         for snapshot in args[1:] if verb == "forget" else ():
             del entries[snapshot]
         return ""
+
+    def files(self):
+        """Returns the objects of the repositories, named by their hashes as restic names them."""
+        files = {}
+        for folder, entries in self.repositories.items():
+            files[f"{folder}/config"] = bytes(64)
+            for kind, value in [("keys", "a key"), *(("snapshots", entry) for entry in entries.values())]:
+                content = json.dumps(value).encode()
+                files[f"{folder}/{kind}/{hashlib.sha256(content).hexdigest()}"] = content
+        return files
+
+    def listing(self, folder):
+        names = (name for name in self.files() if name.startswith(f"{folder}/"))
+        return {name.removeprefix(f"{folder}/"): 64 for name in names}
+
+    def download(self, key, read=lambda response: response.read()):
+        content = self.files().get(key.removeprefix("prod/"))
+        return read(Mock(read=BytesIO(content).read, length=0)) if content else b""
 
     def snapshots(self, folder=FOLDER):
         return [parse_snapshot(entry) for entry in self.repositories[folder].values()]
@@ -68,7 +90,7 @@ class Site:
     def back_up(self, events=(), **fields):
         plan = BackupPlan(outcomes=contents.read_outcomes(""), restored=contents.read_origins(""), **fields)
         ownership.keep_ownership(SETTINGS)
-        run = take.Run("n0", SETTINGS, Journal())
+        run = take.Run("n0", SETTINGS, Journal(), Retries())
         run.take([self.source], job_runs.JobRuns(plan, 0, list(events)), may_retry=False)
         run.report(TARGET.key)
         return self.snapshots()[-1]
@@ -80,7 +102,9 @@ def site(monkeypatch, tmp_path):
     (tmp_path / "db.sql").write_text("rows")
     patch(Bucket, "read", lambda _, name: dict(site.objects.get(name, {})))
     patch(Bucket, "write", lambda _, name, value: site.objects.update({name: value}))
-    patch(Bucket, "has", lambda _, name: name.removesuffix("/config") in site.repositories)
+    patch(Bucket, "request", lambda _, _method, key, **options: site.download(key, **options))
+    patch(Bucket, "objects", lambda _, folder: site.listing(folder))
+    patch("backups.retries.save_json", lambda *_: None)
     patch(Bucket, "repositories", lambda _: [TARGET.key] if FOLDER in site.repositories else [])
     patch(Repository, "run", lambda repository, *args, **_: site.restic(repository, *args))
     patch(Repository, "snapshots", lambda repository: site.snapshots(repository.folder))
@@ -313,7 +337,7 @@ def alert_and_status():
 
 
 def test_an_alert_quotes_no_output_of_a_failed_backup(site):
-    run = take.Run("n0", SETTINGS, Journal())
+    run = take.Run("n0", SETTINGS, Journal(), Retries())
     with run.recording_errors([TARGET]):
         raise BackupError("a program has stopped: /payroll.xls", "a program has stopped")
     run.report(TARGET.key)

@@ -85,7 +85,7 @@ def test_the_state_of_a_backup(monkeypatch, plan, result, state):
     monkeypatch.setattr(
         checks.Bucket, "read", lambda _, name: {"plan": plan, "owner": {"id": "ours"}}.get(name, result)
     )
-    monkeypatch.setattr(checks.Bucket, "repositories", lambda _: ["here.volume.shop_rows"])
+    monkeypatch.setattr(checks, "can_be_listed", lambda *_: True)
     states = checks.volume_backups(cluster.swarm)
     assert [found.state for found in states] == [state]
     assert len(list(checks.failed_volume_backups(states))) == (state in ("failed", "overdue"))
@@ -124,9 +124,7 @@ def test_the_requests_of_a_day(monkeypatch, tmp_path, error, may_cache, reads):
     monkeypatch.setattr(
         checks.Bucket, "read", lambda _, name: asked.append(name) or {"time": 1, "good": 1, "error": error}
     )
-    monkeypatch.setattr(
-        checks.Bucket, "repositories", lambda _: [f"here.volume.shop_{key}" for key in "abcde"]
-    )
+    monkeypatch.setattr(checks, "unlisted", lambda *_: [])
     for minute in range(1440):
         checks.volume_backups(replace(cluster.swarm, now=1e6 + 60 * minute), may_cache)
     assert asked.count("results/here.volume.shop_a") == reads
