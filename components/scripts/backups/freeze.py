@@ -10,108 +10,145 @@ import shutil
 import subprocess
 import time
 from collections.abc import Collection, Sequence
-from dataclasses import replace
+from concurrent.futures import Future
+from dataclasses import dataclass, replace
 from pathlib import Path
+from threading import Thread
 
 from backups import BackupError
+from backups.copies import LocalCopy, unmount_below
 from backups.journal import Journal
-from backups.sources import Container, Source, disk_usage, writers_of
-from model.backups import BACKUP_LABEL, DUMP_RECIPE
+from backups.sources import Container, writers_of
 from shared.engine import EngineError, ask
 
 MIB = 2**20
 # The copy must leave this much of the disk to the applications.
 SPARE_BYTES = 256 * MIB
-ALTERNATIVES_ADVICE = (
-    f"If files are only added, give the volume the label `{BACKUP_LABEL}: live`. For a large database,"
-    f" set that label to `off`, and back up a dump: {DUMP_RECIPE}"
-)
+# The limit for the part of a copy that is made before the pause.
+FILL_SECONDS = 4 * 3600
+# How long a copy may take to stop after its deadline.
+STOP_SECONDS = 2
 
 
-def slow_copy_message(limit: int) -> str:
-    return f"a copy takes more than {limit} s. Raise `volumeBackups.maxPauseSeconds`. {ALTERNATIVES_ADVICE}"
+def staging_folder(journal: Journal) -> Path:
+    """Returns the folder for local copies, and records it, so that `release` deletes it."""
+    journal.staging = str(Path(ask("GET", "/info")["DockerRootDir"], "volume-backups"))
+    journal.save()
+    return Path(journal.staging)
 
 
-def prepare_copy(journal: Journal, group: Sequence[Source], limit: int) -> list[Path]:
-    """Checks that a copy fits on the disk, and takes at most `limit` seconds. Returns the path to which each
-    source is to be copied."""
-    names, root = [source.name for source in group], Path(ask("GET", "/info")["DockerRootDir"])
-    needed, free = (
-        sum(disk_usage(source.path) for source in group) + SPARE_BYTES,
-        shutil.disk_usage(root).free,
-    )
-    if needed > free:
-        raise BackupError(
-            f"the backup's local copy needs {needed // MIB} MiB, and {root} has {free // MIB} MiB free, so"
-            f" nothing was paused. Free some space on that disk. {ALTERNATIVES_ADVICE}"
-        )
+@dataclass(frozen=True)
+class Pause:
+    journal: Journal
+    # The volumes and host paths whose writers are paused.
+    names: Sequence[str]
+    copies: Sequence[LocalCopy]
+    # The longest allowed pause, in seconds.
+    limit: int
+    # What a user can do if the copy is too large or too slow.
+    advice: str
 
-    journal.staging = str(root / "volume-backups")
-    journal.announce(f"measuring {', '.join(names)}")
-    copies = [Path(journal.staging, str(i), source.path.name) for i, source in enumerate(group)]
+    @property
+    def slow_copy_message(self) -> str:
+        return f"a copy takes more than {self.limit} s. Raise `volumeBackups.maxPauseSeconds`. {self.advice}"
 
-    # A trial without a pause predicts the time, and fills the page cache. The first may find the cache cold.
-    if not any(trial_copy_finishes_in_time(journal, group, copies, limit) for _ in range(2)):
-        raise BackupError(f"nothing was paused, because {slow_copy_message(limit)}")
-    return copies
+    def prepare(self) -> None:
+        """Copies what needs no pause. Fails if the copies do not fit on the disk, or if the pause would be
+        too long."""
+        staging = Path(self.journal.staging)
+        needed = sum(copy.needed_bytes() for copy in self.copies) + SPARE_BYTES
+        free = shutil.disk_usage(staging.parent).free
+        if needed > free:
+            raise BackupError(
+                f"the backup's local copy needs {needed // MIB} MiB, and {staging.parent} has {free // MIB}"
+                f" MiB free, so nothing was paused. Free some space on that disk. {self.advice}"
+            )
 
+        self.journal.announce(f"measuring {', '.join(self.names)}")
+        staging.mkdir(0o700, exist_ok=True)
+        for copy in self.copies:
+            copy.fill(time.monotonic() + FILL_SECONDS)
 
-def copy_in_pause_with_retries(
-    journal: Journal, group: Sequence[Source], copies: Sequence[Path], limit: int, retries: int
-) -> float:
-    """Copies each source in `group` to its path in `copies`, while the containers that write to it are
-    paused. Returns the length of the pause in seconds. The caller must delete the copies.
+        # A trial without a pause predicts the time, and fills the page cache. The first may find it cold.
+        if not any(self.trial_finishes_in_time() for _ in range(2)):
+            raise BackupError(f"nothing was paused, because {self.slow_copy_message}")
 
-    limit: the longest allowed pause, in seconds.
-    retries: how often the copy is repeated if a job starts or ends during the copy.
-    """
-    names = [source.name for source in group]
-    while True:
-        writers = writers_of(names)
+    def trial_finishes_in_time(self) -> bool:
         try:
-            return copy_in_pause(journal, group, copies, writers, limit)
-        except subprocess.TimeoutExpired as timeout:
-            raise BackupError(f"the pause was ended, because {slow_copy_message(limit)}") from timeout
-        except (BackupError, EngineError):
-            changed = writers ^ writers_of(names)
-            have_only_jobs_changed = bool(changed) and all(container.job for container in changed)
-            if not (retries and have_only_jobs_changed):
-                raise
+            self.update_copies(time.monotonic() + self.limit)
+        except subprocess.TimeoutExpired:
+            return False
+        finally:
+            self.discard_updates()
+        return True
 
-        retries -= 1
-        delete_copies(journal)
+    def copy_with_retries(self, retries: int) -> float:
+        """Finishes the copies while the containers that write to the data are paused. Returns the length of
+        the pause in seconds. The caller must delete the copies.
 
+        retries: how often the copy is repeated if a job starts or ends during the copy.
+        """
+        while True:
+            writers = writers_of(self.names)
+            try:
+                return self.copy(writers)
+            except subprocess.TimeoutExpired as timeout:
+                raise BackupError(f"the pause was ended, because {self.slow_copy_message}") from timeout
+            except (BackupError, EngineError):
+                changed = writers ^ writers_of(self.names)
+                have_only_jobs_changed = bool(changed) and all(container.job for container in changed)
+                if not (retries and have_only_jobs_changed):
+                    raise
 
-def copy_in_pause(
-    journal: Journal,
-    group: Sequence[Source],
-    destinations: Sequence[Path],
-    writers: Collection[Container],
-    limit: int,
-) -> float:
-    """Pauses the writers for at most `limit` seconds, copies each source to its path in `destinations`,
-    and resumes the writers. Returns the length of the pause in seconds."""
-    names = [source.name for source in group]
-    journal.paused = [writer.id for writer in writers if writer.status == "running"]
-    journal.announce(f"copying {', '.join(names)}")
+            retries -= 1
+            self.discard_updates()
 
-    began = time.monotonic()
-    try:
-        for container in journal.paused:
-            pause_container(container, began + limit)
-        error = copy_sources(group, destinations, began + limit)
-        # The copy is consistent only if the writers are still paused, and no new writer has started.
-        expected_writers = {
-            replace(writer, status="paused") if writer.has_process else writer for writer in writers
-        }
-        require_no_writes(names, expected_writers)
-    finally:
-        resume_containers(journal)
+    def copy(self, writers: Collection[Container]) -> float:
+        """Pauses the writers, updates the copies, and resumes the writers. Returns the length of the pause
+        in seconds."""
+        self.journal.paused = [writer.id for writer in writers if writer.status == "running"]
+        self.journal.announce(f"copying {', '.join(self.names)}")
 
-    if error:
-        failure = "the backup's local copy failed"
-        raise BackupError(f"{failure}: {error}", failure)
-    return time.monotonic() - began
+        began = time.monotonic()
+        try:
+            for container in self.journal.paused:
+                pause_container(container, began + self.limit)
+            error = self.update_copies(began + self.limit)
+            # The copy is consistent only if the writers are still paused, and no new writer has started.
+            expected_writers = {
+                replace(writer, status="paused") if writer.has_process else writer for writer in writers
+            }
+            require_no_writes(self.names, expected_writers)
+        finally:
+            resume_containers(self.journal)
+
+        if error:
+            failure = "the backup's local copy failed"
+            raise BackupError(f"{failure}: {error}", failure)
+        return time.monotonic() - began
+
+    def update_copies(self, deadline: float) -> str:
+        """Returns the first error, if any. Raises TimeoutExpired at the deadline, or BackupError shortly
+        after it if the disk hangs."""
+        errors: Future[list[str]] = Future()
+
+        def update() -> None:
+            try:
+                errors.set_result([copy.update(deadline) for copy in self.copies])
+            except Exception as error:
+                errors.set_exception(error)
+
+        # Nothing can interrupt a system call that waits for the disk, so another thread makes the calls.
+        thread = Thread(target=update, daemon=True)
+        thread.start()
+        thread.join(deadline - time.monotonic() + STOP_SECONDS)
+        if thread.is_alive():
+            raise BackupError(f"the disk did not respond in time, and {self.slow_copy_message}")
+        return next(filter(None, errors.result()), "")
+
+    def discard_updates(self) -> None:
+        for copy in self.copies:
+            copy.discard_update()
 
 
 def pause_container(container_id: str, deadline: float) -> None:
@@ -124,36 +161,6 @@ def pause_container(container_id: str, deadline: float) -> None:
         except EngineError as error:
             if "unable to freeze" not in str(error) or time.monotonic() > deadline:
                 raise
-
-
-def trial_copy_finishes_in_time(
-    journal: Journal, group: Sequence[Source], copies: Sequence[Path], limit: int
-) -> bool:
-    """Makes a trial copy without pausing anything, and returns whether it finished within `limit` seconds."""
-    try:
-        copy_sources(group, copies, time.monotonic() + limit)
-    except subprocess.TimeoutExpired:
-        return False
-    finally:
-        delete_copies(journal)
-    return True
-
-
-def copy_sources(group: Sequence[Source], copies: Sequence[Path], deadline: float) -> str:
-    """Copies each source to its path in `copies`. Returns the first error, if any. Raises TimeoutExpired at
-    the deadline, even if the disk hangs."""
-    errors = []
-    for source, target in zip(group, copies):
-        target.parent.mkdir(0o700, parents=True)
-        command = ["cp", "--archive", "--reflink=auto", str(source.path), str(target)]
-        process = subprocess.Popen(command, stderr=subprocess.PIPE, text=True, errors="replace")
-        try:
-            stderr = process.communicate(timeout=deadline - time.monotonic())[1]
-        finally:
-            process.kill()
-        if process.returncode:
-            errors.append(stderr.partition("\n")[0] or f"cp exited with {process.returncode}")
-    return next(iter(errors), "")
 
 
 def require_no_writes(names: Sequence[str], before: Collection[Container]) -> None:
@@ -192,6 +199,7 @@ def resume_containers(journal: Journal) -> None:
 
 def delete_copies(journal: Journal) -> None:
     if os.path.exists(journal.staging):
+        unmount_below(Path(journal.staging))
         shutil.rmtree(journal.staging)
 
 

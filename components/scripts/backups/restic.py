@@ -28,6 +28,8 @@ POLL_SECONDS = 0.1
 GOOD, INCOMPLETE = "good", "incomplete"
 # The tags for `Snapshot.incomplete_jobs`, each followed by the name of a job, and for `Snapshot.is_spare`.
 INCOMPLETE_JOB, SPARE = "doubt=", "spare"
+# The tag for `Snapshot.is_in_place`.
+IN_PLACE = "in-place"
 # The tag of a snapshot from its upload until it gets one of the tags above.
 UNFINISHED = "unfinished"
 # restic's exit status for a snapshot that lacks some files.
@@ -209,6 +211,7 @@ def parse_snapshot(entry: Json) -> Snapshot:
         is_incomplete=INCOMPLETE in tags,
         incomplete_jobs=incomplete_jobs,
         is_spare=SPARE in tags,
+        is_in_place=IN_PLACE in tags,
         is_unfinished=UNFINISHED in tags,
     )
 

@@ -137,13 +137,12 @@ def groups_of(sources: Sequence[Source], running_containers: Sequence[Container]
     return groups
 
 
-def disk_usage(path: Path) -> int:
-    """Returns the bytes that a path uses on the disk. The exit status of du is ignored, because it fails if a
+def disk_usage(*paths: Path) -> int:
+    """Returns the bytes that paths use on the disk. The exit status of du is ignored, because it fails if a
     file is deleted meanwhile."""
-    command = ["du", "--summarize", "--block-size=1", str(path)]
-    return int(
-        (subprocess.run(command, capture_output=True, timeout=MEASURE_SECONDS).stdout or b"0").split()[0]
-    )
+    command = ["du", "--summarize", "--total", "--block-size=1", *map(str, paths)]
+    output = subprocess.run(command, capture_output=True, timeout=MEASURE_SECONDS).stdout
+    return int((output or b"0").splitlines()[-1].split()[0])
 
 
 def has_files(path: Path) -> bool:

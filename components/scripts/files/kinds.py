@@ -1,6 +1,8 @@
 """Decides what a written file is likely to be."""
 
+import os
 import re
+from collections.abc import Collection
 from enum import Enum
 from typing import Optional
 
@@ -18,6 +20,14 @@ DATABASE_HEADERS = (
 )
 # The suffixes of the files that a database has beside its main file.
 JOURNALS = ("-wal", "-journal", ".wal")
+# A folder that has all the names of one entry is a database.
+DATABASE_FOLDERS = (
+    ("PG_VERSION",),
+    ("ibdata1",),  # MySQL and MariaDB
+    ("WiredTiger",),  # MongoDB
+    ("CURRENT", "LOCK"),  # LevelDB and RocksDB
+    ("appendonly.aof.manifest",),  # Redis and Valkey
+)
 
 # Many frameworks store uploads without an extension. https://mimesniff.spec.whatwg.org has most of these.
 UPLOAD_HEADERS = (
@@ -83,6 +93,18 @@ class Kind(Enum):
 
 def is_expendable(name: str) -> bool:
     return bool(EXPENDABLE_NAME.fullmatch(name))
+
+
+def is_database_folder(names: Collection[str]) -> bool:
+    return any(all(name in names for name in required) for required in DATABASE_FOLDERS)
+
+
+def header_of(path: str) -> bytes:
+    file = os.open(path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
+    try:
+        return os.read(file, HEADER_BYTES)
+    finally:
+        os.close(file)
 
 
 def has_content_of_upload(path: str, header: bytes) -> bool:

@@ -21,11 +21,11 @@ from client.containers import NOT_FOUND, is_deleted
 from files import FilesError, UnsupportedStorageError
 from files.findings import FileFinding, Grouping, mountable_parents, parents_of
 from files.kinds import (
-    HEADER_BYTES,
     JOURNALS,
     SYSTEM_FOLDERS,
     Kind,
     has_content_of_upload,
+    header_of,
     is_expendable,
     kind_of,
 )
@@ -177,7 +177,7 @@ class Scanner:
     def read_in_layer(self, path: str, entry: "os.DirEntry[str]") -> None:
         """Classifies a written file by its name and first bytes, and adds it to `databases`, `uploads` or
         `code`. Unchanged files of the image are ignored."""
-        header = header_of(entry)
+        header = header_of(entry.path)
         kind = kind_of(path, header)
         if kind is None or not self.files.is_changed(path, entry):
             return
@@ -196,7 +196,7 @@ class Scanner:
         whether the file is data, whatever else the volume has."""
         if not self.files.is_changed(path, entry):
             return False
-        kind = kind_of(path, header_of(entry))
+        kind = kind_of(path, header_of(entry.path))
         written_at = entry.stat(follow_symlinks=False).st_ctime
         if kind is Kind.CODE:
             self.add_code([folder], written_at)
@@ -238,11 +238,3 @@ class Scanner:
         is then a static asset, or a part of the program."""
         periods = [self.code[folder] for folder in folders if folder in self.code]
         return any(first - ASSET_SECONDS <= written_at <= last + ASSET_SECONDS for first, last in periods)
-
-
-def header_of(entry: "os.DirEntry[str]") -> bytes:
-    file = os.open(entry.path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
-    try:
-        return os.read(file, HEADER_BYTES)
-    finally:
-        os.close(file)

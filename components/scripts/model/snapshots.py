@@ -24,6 +24,8 @@ class Snapshot:
     incomplete_jobs: tuple[str, ...] = ()
     # Whether the data was a copy that a restore had left, and that no service used.
     is_spare: bool = False
+    # Whether restic read paused data in place. If the snapshot is good, those files did not change meanwhile.
+    is_in_place: bool = False
     # Whether its backup was cut short before it judged the snapshot. Versions up to 0.12.0 do not record that.
     is_unfinished: bool = False
 

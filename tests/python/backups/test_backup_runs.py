@@ -111,6 +111,7 @@ def site(monkeypatch, tmp_path):
     patch(Journal, "save", lambda _: None)
     patch(take, "release", lambda _: None)
     patch(capture, "disk_usage", lambda _: 4096)
+    patch(capture, "survey", lambda *_, **__: Mock(open_databases=set(), changed_databases=set()))
 
     def swarm():
         return {"Spec": {"Labels": {key: value for key, value in site.labels.items() if value}}}
