@@ -16,7 +16,7 @@ import time
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Optional
+from typing import Optional, Union
 
 from backups import BackupError
 from backups.copies import FullCopy, LocalCopy, PartialCopy
@@ -29,6 +29,7 @@ from backups.sources import Source, disk_usage, has_files, writers_of
 from backups.survey import Survey, have_others_changed, survey
 from backups.writes import has_reliable_ctimes
 from model.backups import BACKUP_LABEL, DUMP_RECIPE, PAUSE
+from model.snapshots import Snapshot
 from shared.engine import EngineError
 
 # So little data is copied in a moment.
@@ -51,8 +52,8 @@ Upload = tuple[Repository, str]
 @dataclass(frozen=True)
 class Captured:
     taken_at: int
-    # The repository and the snapshot's ID for each source, in the order of the group.
-    uploads: Sequence[Upload]
+    # The repository and the snapshot's ID for each source, in the order of the group, or why it has none.
+    uploads: Sequence[Union[Upload, BackupError]]
     # For each source, why each job's output may be incomplete.
     failures: Mapping[Source, Mapping[str, str]]
     # How long the containers were paused, as the end of a line in the log.
@@ -108,7 +109,7 @@ class Capture:
         # Data that nothing uses is uploaded without a local copy.
         with between_runs(runs, group, may_retry) as failures:
             taken_at = int(time.time())
-            uploads = [self.upload(source, source.path, taken_at, ["--force"]) for source in group]
+            uploads = [self.try_upload(source, source.path, taken_at, ["--force"]) for source in group]
         require_no_writes(names, writers)
         return Captured(taken_at, uploads, failures)
 
@@ -132,7 +133,7 @@ class Capture:
         uploads = {}
         for reading in sorted(readings, key=lambda reading: not reading.in_place):
             path = reading.copy.readable_path()
-            uploads[reading.source] = self.upload(reading.source, path, taken_at, reading.flags)
+            uploads[reading.source] = self.try_upload(reading.source, path, taken_at, reading.flags)
             if reading.in_place and have_others_changed(reading.in_place):
                 release(self.journal)
                 return self.take_paused(group, runs, may_retry, may_read_in_place=False)
@@ -149,8 +150,7 @@ class Capture:
             return whole
 
         if may_read_in_place and found.suits_overlay:
-            snapshots = Repository(self.settings, source.folder).snapshots()
-            good = [snapshot for snapshot in snapshots if snapshot.is_good and snapshot.node == self.node]
+            good = self.good_snapshots(source)
             # A snapshot's time is rounded down to a second.
             quiet_seconds = min(max(0, now - good[-1].time - 1), QUIET_SECONDS) if good else 0
             if found.newest_other_ctime < found.began.earliest_ctime(quiet_seconds):
@@ -158,6 +158,15 @@ class Capture:
                 parent = next((snapshot.id for snapshot in reversed(good) if snapshot.is_in_place), "")
                 return Reading(source, PartialCopy(source.path, folder, found.always_copied), found, parent)
         return Reading(source, FullCopy(found, folder))
+
+    def good_snapshots(self, source: Source) -> list[Snapshot]:
+        """Returns this node's good snapshots of a source. They only save work, so an error is left for the
+        source's upload to meet, where it does not stop the rest of the group."""
+        try:
+            snapshots = Repository(self.settings, source.folder).snapshots()
+        except BackupError:
+            return []
+        return [snapshot for snapshot in snapshots if snapshot.is_good and snapshot.node == self.node]
 
     def take_live(self, source: Source, taken_at: int) -> tuple[Upload, str, Optional[BackupError]]:
         """Uploads `live` data. Returns the upload, the note on its pause, and the reason why a database in
@@ -202,6 +211,15 @@ class Capture:
         pause = Pause(self.journal, [source.name], [copy], limit, LARGE_DATABASE_ADVICE)
         pause.prepare()
         return copy, pause.copy_with_retries(JOB_RETRIES)
+
+    def try_upload(
+        self, source: Source, path: Path, taken_at: int, flags: Sequence[str]
+    ) -> Union[Upload, BackupError]:
+        """Returns the error of an upload, so that the rest of its group is still uploaded."""
+        try:
+            return self.upload(source, path, taken_at, flags)
+        except BackupError as error:
+            return error
 
     def upload(self, source: Source, path: Path, taken_at: int, flags: Sequence[str] = ()) -> Upload:
         """Uploads `path` as a snapshot of the source. Returns the repository and the snapshot's ID."""

@@ -189,9 +189,11 @@ class Run:
         release(self.journal)
         require_ownership(self.settings, bucket=self.bucket)
 
-        for destination, (repository, snapshot_id) in zip(destinations, captured.uploads):
+        for destination, upload in zip(destinations, captured.uploads):
             with self.recording_errors([destination.target]):
-                self.finish_backup(destination, repository, snapshot_id, captured, runs)
+                if isinstance(upload, BackupError):
+                    raise upload
+                self.finish_backup(destination, *upload, captured, runs)
 
     def open_repository(self, source: Source) -> Destination:
         """Finds or creates a sound repository for a source. Records a loss if the last good backup is gone."""

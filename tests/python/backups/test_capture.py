@@ -7,12 +7,13 @@ import sqlite3
 import tempfile
 from contextlib import closing
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from helpers.backup_node import files_in
 from helpers.volume_writer import let_files_age, writing
 
-from backups import freeze
+from backups import BackupError, freeze
 from backups.restic import Repository
 
 NAME = "shop_storage"
@@ -203,6 +204,20 @@ def test_if_a_live_database_cannot_be_copied_all_files_are_saved_and_the_risk_is
     assert "site.db was backed up without a pause, and may be corrupt" in node.result(NAME)["error"]
     assert "may be corrupt" in node.result(NAME)["public_error"]
     assert "site.db" not in node.result(NAME)["public_error"]
+
+
+def test_a_failed_upload_does_not_stop_the_other_volume_of_its_pause(node, before_upload):
+    for name in ("shop_first", NAME):
+        node.write(name, {"file": name})
+    before_upload.append(Mock(side_effect=BackupError("the upload failed")))
+
+    with writing(node, NAME) as writer:
+        writer.mounts.append({"Name": "shop_first", "RW": True})
+        assert node.back_up().status == 1
+
+    assert len(writer.pauses) == 1
+    assert node.result("shop_first")["error"] == "the upload failed"
+    assert files_in(restored(node)) == node.files(NAME)
 
 
 def test_unchanged_files_are_neither_copied_nor_read_again(node, monkeypatch):
