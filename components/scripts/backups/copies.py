@@ -142,7 +142,8 @@ class FullCopy:
         source, copied, changes = self.survey.path, f"{self.folder / COPIED}/", Changes()
         earliest_ctime = self.updated.earliest_ctime() if self.updated else 0
         open_inodes = now.open_inodes | (self.updated or now).open_inodes
-        always_copied, missing = self.survey.always_copied, set()
+        always_copied = self.survey.always_copied
+        missing: set[str] = set()
         links: defaultdict[int, list[tuple[str, bool]]] = defaultdict(list)
         # The folder that is copied as a whole, with a slash, while the walk is in it.
         whole_folder = ""

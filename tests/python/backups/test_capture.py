@@ -223,7 +223,9 @@ def test_a_failed_upload_does_not_stop_the_other_volume_of_its_pause(node, befor
 def test_unchanged_files_are_neither_copied_nor_read_again(node, monkeypatch):
     node.write(NAME, UPLOADS)
     outputs, run = [], Repository.run
-    monkeypatch.setattr(Repository, "run", lambda *args, **more: outputs.append(run(*args, **more)) or outputs[-1])
+    monkeypatch.setattr(
+        Repository, "run", lambda *args, **more: outputs.append(run(*args, **more)) or outputs[-1]
+    )
 
     with writing(node, NAME) as writer:
         back_up(node)
@@ -240,7 +242,10 @@ def test_the_pause_of_busy_data_copies_only_what_has_just_changed(node):
         node.write(NAME, {"uploads/earlier": "since the last backup"})
         copied = copied_in_pause(node, writer)
         note_versions = writer.after_pausing
-        writer.after_pausing = lambda: (note_versions(), node.write(NAME, {"uploads/3/300.bin": "UPLOAD 300"}))
+        writer.after_pausing = lambda: (
+            note_versions(),
+            node.write(NAME, {"uploads/3/300.bin": "UPLOAD 300"}),
+        )
         assert files_in(back_up(node)) == node.files(NAME)
     assert copied == {"300.bin"}
 
@@ -262,7 +267,9 @@ def test_a_change_during_an_upload_in_place_discards_that_snapshot(node, before_
     with writing(node, NAME) as writer:
         writer.after_pausing = lambda: in_pause.update(node.files(NAME))
         assert files_in(back_up(node)) == in_pause != node.files(NAME)
-    assert len(json.loads(node.restic(node.repository(NAME), "snapshots", "--json", "--tag=good").stdout)) == 1
+    assert (
+        len(json.loads(node.restic(node.repository(NAME), "snapshots", "--json", "--tag=good").stdout)) == 1
+    )
 
 
 @pytest.mark.parametrize("others", [{}, UPLOADS], ids=["few files", "many files"])

@@ -34,7 +34,9 @@ def description(root):
     found, links = {}, {}
     for path in [root, *root.rglob("*")]:
         status, name = path.lstat(), str(path.relative_to(root))
-        content = path.read_bytes() if stat.S_ISREG(status.st_mode) else path.is_symlink() and os.readlink(path)
+        content = (
+            path.read_bytes() if stat.S_ISREG(status.st_mode) else path.is_symlink() and os.readlink(path)
+        )
         names = os.listxattr(path, follow_symlinks=False)
         links.setdefault(status.st_ino, set()).add(name)
         found[name] = (status.st_mode, status.st_mtime_ns, content, sorted(names), links[status.st_ino])
