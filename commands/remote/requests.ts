@@ -21,6 +21,8 @@ export interface Download {
   readonly to: string;
   /** In bytes. */
   readonly size: number;
+  /** The volume or path that is swapped with the download afterwards. */
+  readonly replaces?: string;
 }
 
 /** A request to the script on the manager. */
@@ -41,6 +43,7 @@ export type Request =
       readonly name: string;
       readonly prefix: string;
       readonly without: readonly string[];
+      readonly accepts_damage: boolean;
     }
   | {
       readonly action: "check-restore";

@@ -98,6 +98,7 @@ function addBackups(volumes: Command<[], { json?: true }>): void {
     .option("--as <name>", "restore into this volume or path instead", NAME[2])
     .option(FROM[0], "the node whose backups to use, if several nodes had data with this name")
     .option(...PREFIX)
+    .option("--accept-damage", "restore the readable files of a backup whose other files are damaged")
     .option(...YES_FLAG)
     .action(verb(FILE, "restore"));
 }

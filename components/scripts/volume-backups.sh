@@ -23,8 +23,9 @@ main() {
   printf '%s\n' '[Unit]' 'After=docker.service network-online.target' 'Before=digitalocean-swarm-volume-backups.service' \
     '[Service]' Type=oneshot "ExecStart=$clean_up" TimeoutStartSec=15min >"$UNITS/$AT_BOOT"
   enable_unit "$AT_BOOT" multi-user
-  # ExecStopPost resumes the paused containers, whatever has ended the backup.
-  local -r lines=$(printf '%s\n' "ExecStopPost=$clean_up" TimeoutStartSec=1d OOMScoreAdjust=900)
+  # ExecStopPost resumes the paused containers, whatever has ended the backup. OOMPolicy keeps the unit running if the
+  # kernel kills one restic, so that the other volumes are still backed up.
+  local -r lines=$(printf '%s\n' "ExecStopPost=$clean_up" TimeoutStartSec=1d OOMScoreAdjust=900 OOMPolicy=continue)
   start_timer volume-backups take-volume-backups.py "$SCHEDULE" "$SETTINGS" "$lines"
   # Every five minutes, apart from the times at which jobs and scheduled backups usually start.
   start_timer first-backups take-volume-backups.py '*:2/5:30' '{}' "$lines" first

@@ -6,7 +6,7 @@ import type { Session } from "../../remote/session";
 
 const AT_A_TIME = 24;
 
-/** A backup that has passed its checks. */
+/** A backup that can be restored. */
 export interface Backup {
   readonly name: string;
   /** ISO time. */
@@ -19,6 +19,10 @@ export interface Backup {
   readonly id: string;
   /** The folder of restic's repository, below the prefix. */
   readonly repository: string;
+  /** The folder of this copy's first repository. A damaged repository is followed by another. @default `repository` */
+  readonly copy?: string;
+  /** Whether a version up to 0.12.0 has uploaded the backup, but has not marked it as good. */
+  readonly isUnverified?: boolean;
   /** Whether the job that writes the data had failed, or was still running. */
   readonly isIncomplete?: boolean;
   /** The jobs whose output may be partial; `?` if the name is not known. With a server's files, it is not `isIncomplete`. */
@@ -27,6 +31,17 @@ export interface Backup {
   readonly isSpare?: boolean;
   /** Whether the next backup is less than half as large. */
   readonly isBeforeShrinking?: boolean;
+}
+
+/** Backups that a repository has or had, but that cannot be listed. */
+export interface Gap {
+  readonly name: string;
+  /** As in `Backup`. */
+  readonly copy: string;
+  /** The ISO times between which those backups were taken. */
+  readonly earliest: string;
+  readonly latest: string;
+  readonly message: string;
 }
 
 export interface BackupList {
@@ -39,7 +54,19 @@ export interface BackupList {
   readonly off: readonly string[];
   /** The data that the user has deleted by name after its last backup. */
   readonly deleted: readonly string[];
+  readonly gaps?: readonly Gap[];
+  /** The data that the bucket's plan no longer lists, and whose last backup succeeded. */
+  readonly retired?: readonly string[];
 }
+
+/** Returns what the backups of one copy of a volume or path have in common. */
+export const copyOf = ({ copy, repository }: Backup): string => copy ?? repository;
+
+/** Whether a restore may use a backup without being given its exact time. */
+export const isComplete = ({ isIncomplete, isUnverified }: Backup): boolean => !isIncomplete && !isUnverified;
+
+export const UNVERIFIED =
+  "an earlier version did not finish its checks, so a service may have written during the copy";
 
 interface NodeResult {
   readonly hasSucceeded: boolean;
@@ -116,6 +143,7 @@ function backupNote(backup: Backup): string {
   const incompleteJobs = describeIncompleteJobs(backup);
   const notes = [
     incompleteJobs && `${backup.isIncomplete ? "incomplete" : "possibly incomplete"}: ${incompleteJobs}`,
+    backup.isUnverified && "unverified: its checks did not finish",
     backup.isBeforeShrinking && "kept: the data shrank afterwards",
     backup.isSpare && "spare copy",
   ];

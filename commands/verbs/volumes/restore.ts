@@ -8,16 +8,19 @@ import { Manager } from "../../remote/manager";
 import type { Download } from "../../remote/requests";
 import type { Session } from "../../remote/session";
 import { requireDataName } from "./archive";
-import { type Backup, type BackupList, formatSize, listBackups } from "./backups";
+import { type Backup, type BackupList, formatSize, isComplete, listBackups } from "./backups";
 import {
+  ageWarnings,
   backupWarnings,
   chooseBackup,
   reasonToSkip,
   restoreCommand,
   restoreCutoffTime,
   type RestoreOptions,
+  wasRetired,
 } from "./choose-backup";
 import { type Contents, reportingContents } from "./contents";
+import { DownloadFailed, withDownloadAdvice } from "./failed-download";
 import { inspectData } from "./list";
 import { backupTitle, download, isInside, namesByHostname, planSwap, replaceData, type Swap } from "./swap";
 
@@ -68,13 +71,20 @@ export async function restore(
   if (options.as !== undefined) requireDataName(options.as);
 
   const list = await listBackups(session, names, options.prefix);
-  if (list.errors.length > 0) throw new CommandFailed(list.errors.join("\n"));
+  reportUnreadableObjects(session, list);
 
-  const items = names.map(name => ({
-    backup: chooseBackup(list, name, options),
-    name: options.as ?? name,
+  const errors: string[] = [];
+  const items = choose(list, names, options, errors).map(backup => ({
+    backup,
+    name: options.as ?? backup.name,
     to: node?.hostname ?? "",
   }));
+  if (errors.length > 0) {
+    const others = items.map(({ name }) => name).join(", ");
+    throw new CommandFailed(
+      [...errors, ...(others ? [`Nothing was restored, so restore ${others} too`] : [])].join("\n"),
+    );
+  }
   await new Restore(session, list, options).run(items, { needsAll: true });
 }
 
@@ -89,23 +99,29 @@ export async function restoreMissing(session: Session, options: RestoreOptions):
 
   // Consider the data that a service is waiting for, that has a backup, or whose backups are turned off.
   const awaited = missed.map(({ name }) => name);
-  const names = [...new Set([...awaited, ...list.backups.map(({ name }) => name), ...list.off])];
-  const missing = names.filter(name => awaited.includes(name) || !copies.some(isLiveCopyOf(name)));
-  const errors = [...list.errors];
-  const items: Item[] = [];
-  if (list.backups.length === 0)
+  const { backups, gaps = [], off } = list;
+  const names = [...new Set([...awaited, ...[...backups, ...gaps].map(({ name }) => name), ...off])];
+  const errors: string[] = [];
+  if (backups.length === 0 && gaps.length === 0)
     errors.push(`there is no backup under ${list.prefix}; for the backups of another cluster, add --prefix`);
-  for (const name of names) {
-    const reason = !missing.includes(name)
-      ? "a node already has this data. To replace the data with a backup, name the volume or path in the command"
-      : reasonToSkip(list, name, missing, awaited.includes(name));
-    try {
-      if (reason) session.report(`${name} is skipped, because ${reason}`);
-      else items.push({ backup: chooseBackup(list, name, options), name, to: "" });
-    } catch (error) {
-      errors.push(messageOf(error));
-    }
-  }
+  reportUnreadableObjects(session, list);
+
+  const wanted = names.filter(name => {
+    const reason =
+      awaited.includes(name) || !copies.some(isLiveCopyOf(name))
+        ? reasonToSkip(list, name, awaited.includes(name))
+        : "a node already has this data. To replace the data with a backup, name the volume or path in the command";
+    if (reason) session.report(`${name} is skipped, because ${reason}`);
+    return !reason;
+  });
+  // The user has not said that this data is no longer needed, so the command fails after it has restored the other data.
+  const retired = wanted.filter(name => !awaited.includes(name) && wasRetired(list, name, wanted));
+  const needed = wanted.filter(name => !retired.includes(name));
+  const items = choose(list, needed, options, errors).map(backup => ({ backup, name: backup.name, to: "" }));
+  for (const name of retired)
+    errors.push(
+      `${name} was not restored, because the cluster no longer had that data at its last backup. If you need the data, run ${restoreCommand([name], options.at, options)}`,
+    );
 
   if (items.length > 0)
     await new Restore(session, list, options)
@@ -115,6 +131,28 @@ export async function restoreMissing(session: Session, options: RestoreOptions):
     errors.push("nothing was restored: name the volumes whose files you want to replace");
   else if (errors.length === 0) session.report("no data is missing, so nothing was restored");
   if (errors.length > 0) throw new CommandFailed(errors.join("\n"));
+}
+
+/** Returns the backup to restore for each name. Adds to `errors` if the user has to decide, or if there is no backup. */
+function choose(
+  list: BackupList,
+  names: readonly string[],
+  options: RestoreOptions,
+  errors: string[],
+): Backup[] {
+  return names.flatMap(name => {
+    try {
+      return chooseBackup(list, name, options);
+    } catch (error) {
+      errors.push(messageOf(error));
+      return [];
+    }
+  });
+}
+
+/** Warns of the errors that concern no repository. `chooseBackup` decides whether an unreadable repository matters. */
+function reportUnreadableObjects({ report }: Session, { errors, gaps = [] }: BackupList): void {
+  for (const error of errors) if (!gaps.some(({ message }) => message === error)) report(`warning: ${error}`);
 }
 
 class Restore {
@@ -158,6 +196,7 @@ class Restore {
     });
     const warnings = [
       ...items.flatMap(({ backup }) => backupWarnings(list, backup, options)),
+      ...ageWarnings(items.map(({ backup }) => backup)),
       ...(await this.mixedTimeWarnings(items, effects)),
     ];
     for (const warning of warnings) session.report(`warning: ${warning}`);
@@ -172,10 +211,20 @@ class Restore {
     await reportingContents(session, async contents => {
       for (const { name } of swaps) contents.set(name, "is unchanged");
       for (const { name } of missing) contents.set(name, "is not restored");
-      if (swaps.length > 0) await replaceData(session, swaps, options, contents);
+      if (swaps.length > 0)
+        await replaceData(session, swaps, options, contents).catch((error: unknown) => {
+          throw error instanceof DownloadFailed ? new CommandFailed(this.explain(error, items)) : error;
+        });
       await this.restoreAbsentData(missing, awaited, contents);
     });
     reportMigrations(session, effects);
+  }
+
+  /** Returns the message of an error that has kept these items from being restored. */
+  private explain(error: unknown, items: readonly Item[]): string {
+    const node = items.find(({ to }) => to)?.to;
+    const words = [...items.map(({ backup }) => backup.name), ...(node ? [node] : [])];
+    return withDownloadAdvice(error, this.list, words, this.options);
   }
 
   /**
@@ -202,7 +251,7 @@ class Restore {
     // If no node has the path itself, use the node that has its parent or child.
     const overlapping = copies.find(
       copy =>
-        copy.state === "current" &&
+        ["current", "held"].includes(copy.state) &&
         (isInside(copy.name, name) || isInside(name, copy.name)) &&
         this.list.backups.some(other => other.name === copy.name && other.node === backup.node),
     );
@@ -222,7 +271,12 @@ class Restore {
   ): Download[] {
     const hostByFormerNode = new Map<string, string>();
     return [
-      ...swaps.map(({ kept, disk, backup }) => ({ name: kept, to: disk.hostname, size: backup.size })),
+      ...swaps.map(({ name, kept, disk, backup }) => ({
+        name: kept,
+        to: disk.hostname,
+        size: backup.size,
+        replaces: name,
+      })),
       ...innermostFirst(missing)
         .filter(item => !hasNestedPath(item, missing))
         .map(item => {
@@ -260,7 +314,7 @@ class Restore {
     // If all volumes of the services are restored, warn only if other backups are closer to each other in time.
     if (notRestored.length === 0) {
       const time = restoreCutoffTime(this.list, newest, names);
-      return time === newest.time || options.as !== undefined || newest.isIncomplete
+      return time === newest.time || options.as !== undefined || !isComplete(newest)
         ? []
         : [`${restoreCommand(names, time, options)} selects backups that are closer in time`];
     }
@@ -313,7 +367,7 @@ class Restore {
           session.report(`${name} is on ${nodeOf(session.cluster, hostname).name}`);
         }
       } catch (error) {
-        errors.push(messageOf(error));
+        errors.push(this.explain(error, [item]));
       }
     }
     if (errors.length > 0) throw new CommandFailed(errors.join("\n"));

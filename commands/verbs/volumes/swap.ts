@@ -10,6 +10,7 @@ import type { Session } from "../../remote/session";
 import { type Backup, formatSize } from "./backups";
 import type { RestoreOptions } from "./choose-backup";
 import type { Contents } from "./contents";
+import { type Damage, damageText, DownloadFailed } from "./failed-download";
 import { awaitStop, reportCompleted, type VolumeLock } from "./lock";
 import { removeData } from "./remove";
 
@@ -57,14 +58,16 @@ export async function planSwap(
   const beside = outer.find(other => other.length > (mountPoint ?? "").length) ?? name;
   const stamp = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, "");
 
-  return {
-    backup,
-    name,
-    disk,
-    kept: `${beside}${name.slice(beside.length).replaceAll("/", "-")}-${stamp}`,
-    inner,
-    outer,
-  };
+  const stem = `${beside}${name.slice(beside.length).replaceAll("/", "-")}-`;
+  // An earlier restore may have left a download, which this restore continues.
+  const unfinished = copies.find(
+    copy =>
+      copy.hostname === disk.hostname &&
+      copy.state === "incomplete" &&
+      copy.name.replace(/\d{8}T\d{6}Z$/, "") === stem,
+  );
+
+  return { backup, name, disk, kept: unfinished?.name ?? stem + stamp, inner, outer };
 }
 
 export const backupTitle = ({ name, time }: Backup): string => `the backup of ${name} of ${time}`;
@@ -94,7 +97,11 @@ export function download(
   backup: Backup,
   name: string,
   to: string,
-  { prefix = "", without = [] }: RestoreOptions & { readonly without?: readonly string[] },
+  {
+    prefix = "",
+    without = [],
+    acceptDamage = false,
+  }: RestoreOptions & { readonly without?: readonly string[] },
   onStart: () => void,
 ): Promise<string> {
   return Manager.with(session, { action: "import", name, to, size: backup.size }, async manager => {
@@ -102,13 +109,14 @@ export function download(
     onStart();
     reportCompleted(session, (await manager.response<Pick<VolumeLock, "completed">>("go")).completed);
     session.report(`restoring ${backup.name} of ${backup.time} (${formatSize(backup)})`);
-    await Manager.request(session, { action: "fetch", backup, name, prefix, without }, node.name).catch(
+    const request = { action: "fetch", backup, name, prefix, without, accepts_damage: acceptDamage } as const;
+    const { damage } = await Manager.request<{ damage?: Damage }>(session, request, node.name).catch(
       (error: unknown) => {
-        throw new CommandFailed(
-          `${backup.name} was not restored: ${messageOf(error)}\nTry again, or choose an earlier backup with --at`,
-        );
+        throw new DownloadFailed(backup, messageOf(error));
       },
     );
+    if (damage && !acceptDamage) throw new DownloadFailed(backup, damageText(backup, damage), damage);
+    if (damage) session.report(`warning: ${damageText(backup, damage)}`);
 
     await saveOrigins(session, [originOf(backup, name)]);
     await manager.response("done");

@@ -1,6 +1,6 @@
 /** The `volumes` command and its subcommands, which docs/data.md describes. */
 import { toFile } from "../../../components/common/advice";
-import { type Json, show } from "../../common/print";
+import { type Json, report, show } from "../../common/print";
 import { CommandFailed } from "../../common/process";
 import type { Source } from "../../pulumi/cli";
 import { clusterToChange, currentCluster } from "../../pulumi/current-cluster";
@@ -67,6 +67,8 @@ export async function backups(
     { ...list, backups: list.backups.filter(entry => entry.name === (name ?? entry.name)) },
     backupsText,
   );
+  for (const { message } of list.gaps ?? [])
+    if (!list.errors.includes(message)) report(`warning: ${message}`);
   if (list.errors.length > 0) throw new CommandFailed(list.errors.join("\n"));
 }
 

@@ -2,28 +2,24 @@
 
 import ctypes
 import fcntl
-import json
 import os
 import shutil
-import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Optional
 
 from backups import BackupError
-from backups.freeze import SPARE_BYTES
+from backups.damaged_files import describe_damage, rename_damaged
+from backups.download import DiskFull, download
 from backups.restic import Repository
 from backups.sources import path_of, writers_of
-from backups.space import shortage_message
 from model.mounts import is_path
 from shared.engine import ask
 
 # See `man 2 renameat2`.
 AT_FDCWD, RENAME_EXCHANGE = -100, 2
-# The first version of restic that restores the holes of a sparse file.
-SPARSE_VERSION = (0, 15)
-PROGRESS_SECONDS = 5
 
 
 @dataclass(frozen=True)
@@ -35,18 +31,31 @@ class Swap:
     inner: Sequence[str]
 
 
+@dataclass(frozen=True)
+class Damage:
+    """What a backup lacks."""
+
+    # By the path in the volume, what has become of each file or folder, such as "is missing".
+    files: Mapping[str, str]
+    # restic's first error.
+    cause: str
+
+
 def restore(
     repository: Repository,
     snapshot: str,
     name: str,
     excluded_folders: Sequence[str],
     progress: Callable[[int], None],
-) -> None:
+    accepts_damage: bool,
+) -> Optional[Damage]:
     """Replaces the contents of the volume or host path `name` with a restic snapshot. Creates the volume or
-    path if necessary, and leaves it empty if the download fails.
+    path if necessary. Returns the damage, if some files of the snapshot cannot be read. A download that fails
+    or is not accepted stays in a hidden folder, so that the next restore of this snapshot can continue it.
 
     excluded_folders: the subfolders to leave out, as relative paths.
     progress: is called regularly with the number of bytes written so far.
+    accepts_damage: whether to put the readable files in place although others are damaged.
     """
     if is_path(name):
         os.makedirs(name, exist_ok=True)
@@ -58,13 +67,24 @@ def restore(
     except BlockingIOError as error:
         raise BackupError(f"another restore of {name} is still running: try again in a minute") from error
 
-    empty_folder(folder)
     staging = folder / f".restore-{snapshot}"
+    for entry in folder.iterdir():
+        if entry != staging:
+            delete_path(entry)
     try:
-        download(repository, snapshot, name, staging, progress)
-    except BaseException:
-        empty_folder(folder)
+        failures = download(repository, snapshot, name, staging, progress)
+    except DiskFull:
+        delete_path(staging)
         raise
+
+    damage = None
+    if needed := [
+        failure for failure in failures if not is_excluded(failure.relative_path, excluded_folders)
+    ]:
+        damage = Damage(describe_damage(staging, needed), needed[0].cause)
+        if not accepts_damage:
+            return damage
+        rename_damaged(staging, needed)
 
     # A snapshot has a single top-level entry: the folder or file that was backed up.
     move_up(next(staging.iterdir()), folder)
@@ -76,46 +96,11 @@ def restore(
             )
         delete_path(inner)
     os.sync()
+    return damage
 
 
-def download(
-    repository: Repository, snapshot: str, name: str, staging: Path, progress: Callable[[int], None]
-) -> None:
-    """Restores a snapshot into the folder `staging`. Fails before the disk becomes full.
-
-    progress: is called regularly with the number of bytes written so far.
-    """
-    flags, size = ["--no-lock", "--no-cache"], repository.size
-    if repository.version >= SPARSE_VERSION:
-        flags.append("--sparse")
-    else:
-        # An older restic writes sparse files at their full length.
-        size = max(size, json.loads(repository.run("stats", "--json", *flags, snapshot))["total_size"])
-    free_at_start = shutil.disk_usage(staging.parent).free
-    if message := shortage_message(name, size, free_at_start):
-        raise BackupError(message)
-
-    # The size is an estimate, and the applications use the disk too.
-    least_free_bytes, reported_at = min(SPARE_BYTES, (free_at_start - size) // 2), time.monotonic()
-
-    def poll() -> None:
-        """Stops the restore if the disk is nearly full, and reports the progress."""
-        nonlocal reported_at
-        if shutil.disk_usage(staging.parent).free < least_free_bytes:
-            raise BackupError(
-                f"the disk that holds {name} was about to become full. Free some space on that disk"
-            )
-        if time.monotonic() - reported_at > PROGRESS_SECONDS:
-            progress(free_at_start - shutil.disk_usage(staging.parent).free)
-            reported_at = time.monotonic()
-
-    repository.run("restore", snapshot, *flags, "--verify", "--target", str(staging), poll=poll)
-    poll()
-
-
-def empty_folder(folder: Path) -> None:
-    for entry in folder.iterdir():
-        delete_path(entry)
+def is_excluded(relative_path: str, excluded_folders: Sequence[str]) -> bool:
+    return any(f"{relative_path}/".startswith(f"{folder}/") for folder in excluded_folders)
 
 
 def delete_path(entry: Path) -> None:

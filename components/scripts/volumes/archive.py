@@ -130,8 +130,11 @@ class ImportPlan:
     groups: Sequence[Group]
 
 
-def plan_import(inventory: Inventory, name: str, to: str, size: int) -> ImportPlan:
-    """Chooses the node for an import, or raises a Refusal. The arguments are those of `receive`."""
+def plan_import(inventory: Inventory, name: str, to: str, size: int, replaces: str = "") -> ImportPlan:
+    """Chooses the node for an import, or raises a Refusal. The other arguments are those of `receive`.
+
+    replaces: the volume or path that is swapped with the imported data afterwards, if any.
+    """
     swarm = inventory.swarm
     if any(name in service.spec.in_memory for service in swarm.users(name)):
         refuse_tmpfs(swarm, name)
@@ -155,7 +158,9 @@ def plan_import(inventory: Inventory, name: str, to: str, size: int) -> ImportPl
         )
     if not on_disk.is_vacant and not is_leftover:
         raise Refusal(preflight.existing_files_message(target, name))
-    if message := shortage_message(f"{name} on {target.title}", size, on_disk.available):
+    if message := shortage_message(
+        f"{replaces or name} on {target.title}", size, on_disk.available, replaces
+    ):
         raise Refusal(message)
 
     groups = [pinned_group(swarm, node, name) for node, copy in replaced.items() if copy is None]

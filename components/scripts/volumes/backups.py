@@ -1,15 +1,17 @@
 """The hosts' part of `volumes backup`, `volumes backups` and `volumes restore`. Workers run it too."""
 
 import json
+import re
 import subprocess
 import time
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from dataclasses import asdict
 
 from backups.bucket import Bucket
-from backups.history import read_history
+from backups.history import BackupHistory, is_unverified, read_history
 from backups.journal import Journal
 from backups.ownership import end_loss, keep_ownership
-from backups.plan import make_plan, publish_plan
+from backups.plan import BackupPlan, make_plan, publish_plan
 from backups.restic import Repository
 from backups.restore import Swap, restore, swap_all
 from backups.settings import load_settings
@@ -17,10 +19,10 @@ from cli.dialog import COMMAND, begin_changes, reply
 from client.parse import iso_time
 from data.contents import RESTORED, add_incomplete_jobs, read_outcomes, record_origin
 from data.inventory import take_inventory
-from model.backups import name_in_key
+from model.backups import name_in_key, original_key, repository_number
 from model.incomplete_jobs import UNKNOWN_JOB, find_incomplete_jobs, outcomes_for
 from model.mounts import overlaps
-from model.snapshots import shrinkages
+from model.snapshots import Snapshot, shrinkages
 from shared.engine import Json
 
 UNIT = "digitalocean-swarm-volume-backups.service"
@@ -83,40 +85,80 @@ def list_backups(names: Sequence[str], prefix: str) -> None:
         COMMAND, lambda stored: not names or any(overlaps(stored, name) for name in names), prefix
     )
 
-    backups: list[Json] = []
-    for key, snapshots in history.snapshots.items():
-        before_shrinking = [before for before, _ in shrinkages(snapshots)]
-        backups += (
-            {
+    storage = load_settings().with_prefix(prefix).storage
+    gaps = [
+        {
+            "name": name_in_key(gap.key),
+            "copy": f"data/{original_key(gap.key)}",
+            "earliest": iso_time(gap.earliest),
+            "latest": iso_time(gap.latest),
+            "message": gap.message,
+        }
+        for repository in history.repositories.values()
+        for gap in repository.gaps
+    ]
+    reply(
+        {
+            "prefix": storage.prefix,
+            "backups": sorted(describe_backups(history), key=lambda backup: (backup["name"], backup["time"])),
+            "gaps": gaps,
+            "errors": history.errors,
+            "off": list(filter(history.is_off, history.names)),
+            "deleted": [
+                name
+                for name in history.names
+                if not (history.of(name) or history.has_gap(name) or history.is_off(name))
+            ],
+            "retired": retired_names(history, BackupPlan.parse(Bucket(storage).read("plan"))),
+        }
+    )
+
+
+def describe_backups(history: BackupHistory) -> Iterator[Json]:
+    """Yields each backup as `Backup` in commands/verbs/volumes/backups.ts describes it."""
+    copies: dict[str, list[Snapshot]] = {}
+    for key in sorted(history.repositories, key=repository_number):
+        copies.setdefault(original_key(key), []).extend(history.repositories[key].snapshots)
+
+    for key, repository in history.repositories.items():
+        before_shrinking = [before for before, _ in shrinkages(copies[original_key(key)])]
+        for snapshot in repository.snapshots:
+            yield {
                 "name": name_in_key(key),
                 "time": iso_time(snapshot.time),
                 "size": snapshot.size,
                 "node": snapshot.node,
                 "id": snapshot.id[:8],
                 "repository": f"data/{key}",
+                "copy": f"data/{original_key(key)}",
                 "isIncomplete": snapshot.is_incomplete,
+                "isUnverified": is_unverified(snapshot),
                 "doubts": snapshot.incomplete_jobs,
                 "isSpare": snapshot.is_spare,
                 "isBeforeShrinking": snapshot in before_shrinking,
             }
-            for snapshot in snapshots
+
+
+def retired_names(history: BackupHistory, plan: BackupPlan) -> list[str]:
+    """Returns the data that the cluster no longer had when it last published its plan, and whose backups
+    had worked until the end."""
+
+    def is_retired(name: str) -> bool:
+        is_planned = any(
+            name == target.name or any(re.match(pattern, name) for pattern in target.patterns)
+            for target in plan.targets
         )
+        results = [repository.result for repository in history.repositories_of(name)]
+        return not is_planned and all(result.get("good") and not result.get("error") for result in results)
 
-    reply(
-        {
-            "prefix": load_settings().with_prefix(prefix).storage.prefix,
-            "backups": sorted(backups, key=lambda backup: (backup["name"], backup["time"])),
-            "errors": history.errors,
-            "off": list(filter(history.is_off, history.names)),
-            "deleted": [name for name in history.names if not (history.of(name) or history.is_off(name))],
-        }
-    )
+    return list(filter(is_retired, history.names)) if plan.time else []
 
 
-def fetch(backup: Json, name: str, prefix: str, without: Sequence[str]) -> None:
-    """Restores a backup into the volume or path `name`, and sends the progress to the CLI.
+def fetch(backup: Json, name: str, prefix: str, without: Sequence[str], accepts_damage: bool = False) -> None:
+    """Restores a backup into the volume or path `name`, and sends the CLI the progress and the damage.
 
     without: the folders of the backup to leave out.
+    accepts_damage: whether to restore the readable files of a damaged backup.
     """
 
     def progress(done: int) -> None:
@@ -125,8 +167,8 @@ def fetch(backup: Json, name: str, prefix: str, without: Sequence[str]) -> None:
         print(json.dumps({"progress": f"restoring {name}: {percent} %"}), flush=True)
 
     repository = Repository(load_settings().with_prefix(prefix), backup["repository"], backup["size"])
-    restore(repository, backup["id"], name, without, progress)
-    reply({})
+    damage = restore(repository, backup["id"], name, without, progress, accepts_damage)
+    reply({"damage": asdict(damage)} if damage else {})
 
 
 def swap(swaps: Sequence[Json]) -> None:

@@ -114,17 +114,17 @@ def checked_users(swarm: Swarm, places: Places) -> list[Users]:
 def check_downloads(swarm: Swarm, downloads: Sequence[Json]) -> None:
     """Raises a Refusal unless all downloads of a restore can be imported, one after another.
 
-    downloads: the arguments `name`, `to` and `size` of each import.
+    downloads: the arguments `name`, `to`, `size` and `replaces` of `plan_import` for each import.
     """
     inventory = Inventory(COMMAND, swarm)
     # The bytes that earlier downloads use, by node and file system.
     used: Counter[tuple[str, str]] = Counter()
     for download in downloads:
-        name, size = download["name"], download["size"]
-        plan = plan_import(inventory, name, download["to"], size)
+        name, size, replaces = download["name"], download["size"], download.get("replaces", "")
+        plan = plan_import(inventory, name, download["to"], size, replaces)
         disk = (plan.target.id, plan.on_disk.file_system)
         title = f"the restore on {plan.target.title}"
-        if message := shortage_message(title, used[disk] + size, plan.on_disk.available):
+        if message := shortage_message(title, used[disk] + size, plan.on_disk.available, replaces):
             raise Refusal(message)
 
         used[disk] += size - (plan.on_disk.size or 0)

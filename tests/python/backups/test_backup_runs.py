@@ -16,10 +16,10 @@ from alerts.problems import public_text
 from backups import BackupError, WrongPassword, capture, history, job_runs, ownership, restic, restore, take
 from backups.bucket import Bucket
 from backups.journal import Journal
-from backups.main import set_up
 from backups.plan import BackupPlan, WritingJob, current_outcomes
 from backups.restic import Repository, parse_snapshot
 from backups.retries import Retries
+from backups.set_up import set_up
 from backups.settings import Settings
 from backups.sources import Container, Source
 from checks import backups as checks
@@ -224,7 +224,7 @@ def test_a_lost_owner_file_gives_no_other_cluster_the_backups(site):
 
 @pytest.mark.parametrize(
     ("objects", "remembered"),
-    [({}, {NAME}), ({"deleted": {NAME: 1e9}}, set()), ({"off": {"shop_rows": 1}}, {NAME, "shop_rows"})],
+    [({}, {NAME}), ({"deleted": {NAME: 1e10}}, set()), ({"off": {"shop_rows": 1}}, {NAME, "shop_rows"})],
 )
 def test_a_deployment_learns_which_new_volumes_the_bucket_remembers(site, objects, remembered):
     site.back_up()
@@ -292,10 +292,10 @@ def test_an_unconfirmed_swap_leaves_the_incomplete_tags_of_both_sides(site, caps
 
 def test_another_password_is_refused_without_the_probe(site, monkeypatch):
     site.back_up()
-    monkeypatch.setattr("backups.main.is_set_up_for", lambda _: True)
+    monkeypatch.setattr("backups.set_up.is_set_up_for", lambda _: True)
     monkeypatch.setattr(Bucket, "delete", Mock())
     monkeypatch.setattr(Repository, "version", (0, 14))
-    monkeypatch.setattr(Repository, "snapshots", Mock(side_effect=WrongPassword("it does not open")))
+    monkeypatch.setattr(Repository, "run", Mock(side_effect=WrongPassword("it does not open")))
     with pytest.raises(BackupError, match="have another password"):
         set_up("n0", replace(SETTINGS, password="other"))
     assert "probe" not in site.repositories

@@ -8,7 +8,7 @@ from types import SimpleNamespace
 import pytest
 from helpers.cluster import Cluster, request, said, service
 
-from backups import BackupError, job_runs, restore, results
+from backups import job_runs, results
 from backups.plan import BackupPlan, WritingJob
 from backups.restic import cause_in, only_lacks_deleted_files
 from backups.sources import Container, Source, groups_of
@@ -178,17 +178,3 @@ def test_the_errors_of_restic():
     deleted = "error: lstat x.tmp: no such file or directory\n"
     assert only_lacks_deleted_files(f"{deleted}Warning: at least one source file could not be read")
     assert not only_lacks_deleted_files(f"{deleted}error: read y: input/output error")
-
-
-def test_a_restore_stops_before_the_disk_is_full(monkeypatch, tmp_path):
-    disk = SimpleNamespace(free=2**30)
-
-    def run(*_, poll):
-        while disk.free:
-            disk.free -= 2**20
-            poll()
-
-    monkeypatch.setattr("shutil.disk_usage", lambda _: disk)
-    with pytest.raises(BackupError, match="about to become full"):
-        restore.download(SimpleNamespace(size=8192, version=(0, 18), run=run), "id", "rows", tmp_path, print)
-    assert disk.free > 2**27

@@ -25,10 +25,11 @@ from pathlib import Path
 from unittest.mock import patch
 from urllib.parse import unquote, urlsplit
 
-import backups
-from backups.plan import BackupPlan
 from helpers.restic_keys import cheapen_key
 from helpers.s3_bucket import ACCESS_KEY_ID, BUCKET, S3Bucket
+
+import backups
+from backups.plan import BackupPlan
 from model.backups import Target, backup_key
 
 NODE, PREFIX, PASSWORD = "n0", "shop/prod/swarm", "the password"
@@ -158,7 +159,13 @@ class BackupNode:
         """Runs plain restic, as a user does. repository: as the method `repository` returns it."""
         environment = {"PATH": os.environ["PATH"], "RESTIC_PASSWORD": PASSWORD, "TZ": "UTC"}
         environment |= {"AWS_ACCESS_KEY_ID": ACCESS_KEY_ID, "AWS_SECRET_ACCESS_KEY": "the secret"}
-        command = ["restic", "--no-cache", "--repo", f"s3:{self.bucket.endpoint}/{BUCKET}/{repository}", *args]
+        command = [
+            "restic",
+            "--no-cache",
+            "--repo",
+            f"s3:{self.bucket.endpoint}/{BUCKET}/{repository}",
+            *args,
+        ]
         return subprocess.run(command, env=environment, cwd=cwd, capture_output=True, text=True, timeout=900)
 
     def engine_response(self, method, path, body):
@@ -265,7 +272,9 @@ def backup_node():
         node.bucket.on_upload = with_cheap_key
 
         socket = str(folder / "docker.sock")
-        stack.enter_context(serving(socketserver.ThreadingUnixStreamServer(socket, EngineHandler))).node = node
+        stack.enter_context(
+            serving(socketserver.ThreadingUnixStreamServer(socket, EngineHandler))
+        ).node = node
         for change in [patch("shared.engine.SOCKET", socket), *patches_for(node)]:
             stack.enter_context(change)
         yield node

@@ -44,11 +44,14 @@ def with_bucket_facts(who: str, request: Request, swarm: Swarm, facts: Facts, pl
     except (BackupError, OSError) as error:
         return replace(facts, bucket_error=str(error))
 
-    # A volume had data if it has a non-empty backup. It may have had data if its backups were turned off.
+    # A volume had data if it has a non-empty backup. It may have had data if its backups were turned off,
+    # or cannot be listed.
     existed_before = frozenset(
         name
         for name_in_bucket in history.names
-        if history.is_off(name_in_bucket) or any(snapshot.size for snapshot in history.of(name_in_bucket))
+        if history.is_off(name_in_bucket)
+        or history.has_gap(name_in_bucket)
+        or any(snapshot.size for snapshot in history.of(name_in_bucket))
         for name in new_names_matching(name_in_bucket)
     )
     return replace(facts, in_bucket=existed_before, bucket_error="; ".join(history.errors))

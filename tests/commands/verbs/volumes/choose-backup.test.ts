@@ -6,6 +6,7 @@ import {
   reasonToSkip,
   restoreCutoffTime,
   type RestoreOptions,
+  wasRetired,
 } from "../../../../commands/verbs/volumes/choose-backup";
 
 test.each([
@@ -92,7 +93,37 @@ test("the list and the restore say that a backup may be incomplete, and the rest
 
 test("a restore without names skips a spare copy, unless a service has used it or waits for it", () => {
   const spare = { isSpare: true };
-  expect(reasonToSkip(daily(spare), "rows", ["rows"], false)).toContain("spare copy");
-  expect(reasonToSkip(daily(spare), "rows", ["rows"], true)).toBeUndefined();
-  expect(reasonToSkip(daily(spare, {}, spare), "rows", ["rows"], false)).toBeUndefined();
+  expect(reasonToSkip(daily(spare), "rows", false)).toContain("spare copy");
+  expect(reasonToSkip(daily(spare), "rows", true)).toBeUndefined();
+  expect(reasonToSkip(daily(spare, {}, spare), "rows", false)).toBeUndefined();
+});
+
+test.each([
+  [undefined, "--at 2026-12-02T00:00:00Z"],
+  ["2026-12-02", "--at 2026-12-02T00:00:00Z"],
+])("an unverified backup stops a restore with --at %s, and only its exact time selects it", (at, advice) => {
+  expect(() => choose({ isUnverified: true }, { at: at && parseTime(at), yes: true })).toThrow(advice);
+  expect(choose({ isUnverified: true }, { at: "2026-12-02T00:00:00Z" })).toBe("second");
+});
+
+test("the repositories of one copy are one history, also after a move", () =>
+  expect(choose({ node: "b", repository: "here_2", copy: "here" })).toBe("second"));
+
+test.each([
+  ["2026-12-01T12:00:00Z", undefined, false],
+  ["2026-12-01T12:00:00Z", "2026-12-01", true],
+  ["2026-12-03T00:00:00Z", undefined, true],
+  ["2026-12-03T00:00:00Z", "2026-12-02T00:00:00Z", false],
+])("with unreadable backups up to %s, a restore with --at %s stops: %s", (latest, at, stops) => {
+  const gaps = [{ name: "rows", copy: "here", earliest: "1970", latest, message: "it cannot be read" }];
+  const chooseNow = () => chooseBackup({ ...daily({}, {}), gaps }, "rows", { at: at && parseTime(at) });
+  if (stops) expect(chooseNow).toThrow(/it cannot be read\n.*--at 2026-12-0.T00:00:00Z/);
+  else expect(chooseNow().time).toBe("2026-12-02T00:00:00Z");
+});
+
+test("data is retired only if the plan has dropped it, and other data was backed up afterwards", () => {
+  const list = daily({}, { name: "logs" }, { name: "uploads" });
+  expect(wasRetired(list, "rows", ["uploads"])).toBe(false);
+  expect(wasRetired({ ...list, retired: ["rows"] }, "rows", ["logs"])).toBe(false);
+  expect(wasRetired({ ...list, retired: ["rows"] }, "rows", ["uploads"])).toBe(true);
 });

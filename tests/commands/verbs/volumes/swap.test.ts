@@ -1,9 +1,10 @@
+import type { Copy } from "../../../../commands/inspect/data";
 import { Disk } from "../../../../commands/remote/disk";
 import { Manager } from "../../../../commands/remote/manager";
 import type { Origin } from "../../../../commands/remote/requests";
 import type { Session } from "../../../../commands/remote/session";
 import { reportingContents } from "../../../../commands/verbs/volumes/contents";
-import { replaceData, type Swap } from "../../../../commands/verbs/volumes/swap";
+import { planSwap, replaceData, type Swap } from "../../../../commands/verbs/volumes/swap";
 
 const NODES = ["a", "b"].map(name => ({ name, hostname: name }));
 const SESSION = { cluster: { nodes: NODES } } as unknown as Session;
@@ -69,3 +70,12 @@ test.each([
 ])("if the steps %j fail, the restore says what each volume contains", async (failing, text) =>
   expect((await restore(...failing)).printed).toMatch(text),
 );
+
+test.each([
+  ["incomplete", true],
+  ["current", false],
+])("a restore continues in the %s copy of an earlier restore: %s", async (state, isContinued) => {
+  const [{ disk, backup, name }] = SWAPS as [Swap];
+  const earlier = { name: "rows_a-20200101T000000Z", hostname: "a", state } as Copy;
+  expect((await planSwap(disk, backup, name, [earlier])).kept === earlier.name).toBe(isContinued);
+});
