@@ -2,7 +2,7 @@
 import * as assert from "node:assert/strict";
 
 import { must } from "../../faults/fault";
-import { onNode } from "../../fixtures/workloads";
+import { LIVE, onNode } from "../../fixtures/workloads";
 import type { World } from "../../runner/world";
 
 const TRANSFER =
@@ -13,6 +13,14 @@ const SUMS = "SELECT count(*) FROM history HAVING count(*) = (SELECT sum(n) FROM
 const MARIADB = "mariadb --socket /tmp/s --skip-column-names";
 const START_MARIADB = `mariadbd --no-defaults --user root --datadir /data --socket /tmp/s --skip-grant-tables --innodb-log-file-size 8M >&2 & until ${MARIADB} -e 'DO 1'; do kill -0 $! || exit 1; sleep 1; done`;
 const sum = (column: string, table: string) => `(SELECT sum(${column}) FROM pgbench_${table})`;
+
+const SQLITE = {
+  image: "databases:1",
+  start: "true",
+  create: `sqlite3 /data/db 'PRAGMA journal_mode = WAL; ${TABLES} INSERT INTO accounts SELECT value, 0 FROM generate_series(1, 20000)'`,
+  load: `${LOAD} | sqlite3 /data/db`,
+  check: `[ $(sqlite3 /data/db 'PRAGMA integrity_check') = ok ] && sqlite3 /data/db '${SUMS}'`,
+};
 
 /** `check` prints the number of transactions, but only if the sums are equal. */
 const BANKS = {
@@ -32,12 +40,12 @@ const BANKS = {
     load: `${LOAD} | ${MARIADB} bank`,
     check: `${MARIADB} bank -e '${SUMS}'`,
   },
-  sqlite: {
-    image: "databases:1",
-    start: "true",
-    create: `sqlite3 /data/db 'PRAGMA journal_mode = WAL; ${TABLES} INSERT INTO accounts SELECT value, 0 FROM generate_series(1, 20000)'`,
-    load: `${LOAD} | sqlite3 /data/db`,
-    check: `[ $(sqlite3 /data/db 'PRAGMA integrity_check') = ok ] && sqlite3 /data/db '${SUMS}'`,
+  sqlite: SQLITE,
+  // Its volume has the label `live`. The file has 40 MB, so it changes while restic reads it.
+  live: {
+    ...SQLITE,
+    create: `${SQLITE.create} 'ALTER TABLE accounts ADD note; UPDATE accounts SET note = randomblob(2000)'`,
+    load: `${LOAD} | sqlite3 -cmd 'PRAGMA wal_autocheckpoint = 10' /data/db`,
   },
 };
 export const BANK_NAMES = Object.keys(BANKS) as (keyof typeof BANKS)[];
@@ -57,7 +65,7 @@ export function banksOn(node: string): object {
   ]);
   return {
     services: Object.fromEntries(services),
-    volumes: Object.fromEntries(BANK_NAMES.map(name => [name, null])),
+    volumes: Object.fromEntries(BANK_NAMES.map(name => [name, name === "live" ? LIVE : null])),
   };
 }
 

@@ -15,6 +15,7 @@ import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 import { BANK_NAMES, banksOn, transactionsIn } from "./banks";
+import { damagedBackup, rehearsalWithoutMemory, stoppedServices, wrapProgram } from "./volume-emergencies";
 
 const UNIT = "digitalocean-swarm-volume-backups";
 const PAUSED = "docker ps --quiet --filter status=paused";
@@ -40,11 +41,23 @@ export const VOLUME_BACKUPS: readonly Scenario[] = [
   scenario(
     "each fault is reported, resumes the application, and leaves no bad copy",
     async (world, storage) => {
-      await world.up(configOf(storage));
-      await withoutFirstBackups(world);
-      const stack = new DirectStack(world, "shop");
-      await restores(stack, storage);
-      await faults(stack, storage);
+      await world.up({ ...configOf(storage), workers: workers(1, { size: "s-1vcpu-1gb" }) });
+      // The name of a stack is new in each run, so that a step can be repeated on a kept cluster.
+      const newStack = (name: string) => new DirectStack(world, `${name}-${Date.now() % 10_000}`);
+      const steps = {
+        reboots: () => stoppedServices(newStack("stops")),
+        memory: () => rehearsalWithoutMemory(newStack("memory")),
+        damage: () => damagedBackup(newStack("damage"), storage),
+        faults: async () => {
+          const stack = new DirectStack(world, "shop");
+          await restores(stack, storage);
+          await faults(stack, storage);
+        },
+      };
+      await world.selection.runSteps(steps, async step => {
+        await withoutFirstBackups(world);
+        await step();
+      });
     },
   ),
 ];
@@ -68,6 +81,7 @@ async function databases(world: World, storage: Storage): Promise<void> {
   assert.doesNotMatch(await new DirectStack(world, "bank").deploy(banksOn("worker-0")), /no backup/);
   let printed = "";
   for (let i = 0; i < 5; i++) printed = await run(world, "volumes backup");
+  assert.match(printed, /bank_live is backed up .*paused/);
   say([printed, await run(world, "volumes"), await run(world, "volumes backups bank_postgres")].join("\n"));
   await world.onControl("docker service ls --quiet | xargs docker service rm");
   for (const bank of BANK_NAMES) {
@@ -152,11 +166,7 @@ async function faults(stack: DirectStack, storage: Storage): Promise<void> {
     assert.match(await run(world, "volumes backup", 2), reason);
     await reported(reason);
   };
-  const wrap = (program: string, script: string) =>
-    onWorker(
-      `printf '%s\\n' '#!/bin/sh' '${script}' 'exec /usr/bin/${program} "$@"' >/usr/local/bin/${program}; chmod +x /usr/local/bin/${program}`,
-    );
-  await wrap("cp", `while [ -e /run/hold ] && [ "$(${PAUSED})" ]; do sleep 1; done`);
+  await wrapProgram(world, "cp", `while [ -e /run/hold ] && [ "$(${PAUSED})" ]; do sleep 1; done`);
   const inPause = async (act: () => Promise<unknown>, reason: RegExp) => {
     await onWorker("touch /run/hold");
     await world.onControl(`systemctl start ${UNIT}`);
@@ -176,7 +186,7 @@ async function faults(stack: DirectStack, storage: Storage): Promise<void> {
   storage.fault = undefined;
 
   // The lab's droplets share this machine's disk, so the data is made to seem larger than that.
-  await wrap("du", "echo 9000000000000000; exit");
+  await wrapProgram(world, "du", "echo 9000000000000000; exit");
   await fails(/MiB free, so nothing was paused/);
   await onWorker("rm /usr/local/bin/du");
 

@@ -124,6 +124,8 @@ async function failedRuns(world: World): Promise<void> {
 
 async function lostDroplet(world: World, storage: Storage): Promise<void> {
   const config = (compose: object) => nextGeneration(configOf(storage, compose));
+  // A bucket at its storage cap refuses all writes.
+  storage.fault = "read-only";
   await lose(world, "manager-0");
   const log = await world.upFails(config(recipe()), { refresh: true });
   assert.match(log, /waits for shop_data[^]*backups of shop_data are `off`.*"A large database"/);
@@ -136,6 +138,11 @@ async function lostDroplet(world: World, storage: Storage): Promise<void> {
   await world.eventually(120, "the dump to be loaded", () => command(world, "run load"));
   await world.up(config(recipe()));
   assert.equal(await sql(world, "SELECT count(*) FROM orders"), String(ROWS));
+
+  const status = await command(world, "status", 1);
+  say(status);
+  assert.match(status, /403/);
+  storage.fault = undefined;
   await command(world, "volumes backup");
   await command(world, "status");
 }
