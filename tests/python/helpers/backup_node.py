@@ -119,7 +119,7 @@ class BackupNode:
         """Puts a plan into the bucket, as a manager does."""
         targets = [Target(name, "here", NODE, mode) for name, mode in self.modes.items()]
         plan = BackupPlan(time.time(), targets, served=list(self.modes), **fields)
-        self.bucket.objects[f"{PREFIX}/plan.json"] = json.dumps(asdict(plan)).encode()
+        self.bucket.objects[f"{self.storage['prefix']}/plan.json"] = json.dumps(asdict(plan)).encode()
 
     def back_up(self, after=DAY, **plan_fields):
         """Runs the scheduled backup, `after` seconds from now."""
