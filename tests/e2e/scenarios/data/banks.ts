@@ -44,8 +44,9 @@ const BANKS = {
   // Its volume has the label `live`. The file has 40 MB, so it changes while restic reads it.
   live: {
     ...SQLITE,
-    create: `${SQLITE.create} 'ALTER TABLE accounts ADD note; UPDATE accounts SET note = randomblob(2000)'`,
+    create: `echo picture >/data/upload; ${SQLITE.create} 'ALTER TABLE accounts ADD note; UPDATE accounts SET note = randomblob(2000)'`,
     load: `${LOAD} | sqlite3 -cmd 'PRAGMA wal_autocheckpoint = 10' /data/db`,
+    check: `grep -qx picture /data/upload && ${SQLITE.check}`,
   },
 };
 export const BANK_NAMES = Object.keys(BANKS) as (keyof typeof BANKS)[];

@@ -102,7 +102,7 @@ async function settings(world: World, storage: Storage): Promise<void> {
   assert.match(await world.upFails(configOf(storage, { password: "new" })), /have another password/);
   assert.match(await world.upFails(configOf(storage, { bucket: "absent" })), /404 .* Check the bucket/);
   storage.fault = "append-only";
-  assert.match(await world.upFails(configOf(storage, { keepDays: 7 })), /refused DELETE/);
+  assert.match(await world.upFails(configOf(storage, { prefix: "unused" })), /refused DELETE/);
   storage.fault = undefined;
   await world.up({ ...configOf(storage), volumeBackups: undefined });
   await must(
@@ -226,8 +226,12 @@ async function faults(stack: DirectStack, storage: Storage): Promise<void> {
   });
   for (const { parentPath, name } of packs.filter(entry => entry.isFile()))
     await writeFile(`${parentPath}/${name}`, (await readFile(`${parentPath}/${name}`)).fill(0, 20, 30));
-  await fails(/the repository is damaged/);
-  assert.equal((await backupsOf(world, "shop_rows")).length, 3);
-  assert.match(await run(world, "volumes restore shop_rows --yes", 2), /was not restored/);
+  const { time } = (await backupsOf(world, "shop_rows")).at(-1) ?? assert.fail();
+  assert.match(await run(world, "volumes backup"), /their repository \S+shop_rows is damaged/);
+  assert.equal((await backupsOf(world, "shop_rows")).length, 4);
+  await stack.exec("db", "echo today >/data/file");
+  say(await run(world, `volumes restore shop_rows --yes --at ${time}`, 2));
+  assert.equal(await stack.exec("db", "cat /data/file"), "today");
+  await run(world, "volumes restore shop_rows --yes");
   assert.equal(await stack.exec("db", "cat /data/file"), "yesterday");
 }
