@@ -74,8 +74,15 @@ def damage_by_restic(repository: Repository, *args: str) -> str:
     return ""
 
 
+def remove_damaged_locks(bucket: Bucket, folder: str) -> None:
+    """restic can neither judge nor remove a lock that it cannot read."""
+    for name in bucket.objects(f"{folder}/locks"):
+        if bucket.digest(f"{folder}/locks/{name}") not in ("", name):
+            bucket.delete_object(f"{folder}/locks/{name}")
+
+
 def can_be_listed(settings: Settings, bucket: Bucket, key: str, result: Json) -> bool:
-    """Returns whether restic can list the last good backup of a volume or path. Only reads, and runs no restic.
+    """Returns whether restic can list the last good backup of a volume or path. Runs no restic.
 
     result: the content of the data's results/KEY.json.
     """

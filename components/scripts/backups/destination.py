@@ -11,7 +11,14 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
 from backups import BackupError
-from backups.audit import altered_object, damage_by_restic, hash_in, list_objects, opening_damage
+from backups.audit import (
+    altered_object,
+    damage_by_restic,
+    hash_in,
+    list_objects,
+    opening_damage,
+    remove_damaged_locks,
+)
 from backups.bucket import Bucket
 from backups.ownership import record_damage
 from backups.restic import CACHE, Repository
@@ -157,7 +164,7 @@ def open_destination(settings: Settings, bucket: Bucket, source: Source) -> tupl
     if objects := list_objects(bucket, f"data/{key}"):
         current = destination_at(key, parse_inventory(bucket.read(f"inventories/{key}")))
         if not (damage := current.find_damage(objects)):
-            # This also finds out, before any service is paused, whether the bucket accepts writes.
+            remove_damaged_locks(bucket, current.folder)
             current.save_inventory()
             return current, ""
 

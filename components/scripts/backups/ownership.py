@@ -103,7 +103,7 @@ def owner_to_set_up(settings: Settings, was_set_up: bool) -> Json:
 
 def keep_ownership(settings: Settings, bucket: Optional[Bucket] = None) -> None:
     """Fails unless this cluster owns its prefix in the bucket. Writes owner.json again if that file is lost,
-    or names an earlier generation of the cluster. Finishes a set-up during which the bucket refused writes."""
+    or names an earlier generation of the cluster. Finishes a set-up that could not write to the bucket."""
     bucket = bucket or Bucket(settings.storage)
     # Only a set-up may take over. Otherwise two clusters that name each other would take turns.
     if UNFINISHED_SET_UP.exists():

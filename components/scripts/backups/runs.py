@@ -90,12 +90,11 @@ def repeat_failed_backups(node: str, retries: Retries) -> None:
 
 
 def require_writes(run: Run) -> None:
-    """Fails unless this cluster may write to the bucket. A node without data writes nothing else, and must
-    not take back its report of a refusal without a test."""
+    """Fails unless this cluster may write to the bucket and delete in it. restic would retry a refusal for
+    minutes, and drop its code. A node without data would not notice the refusal at all."""
     keep_ownership(run.settings, run.bucket)
-    if run.journal.unreported:
-        run.bucket.write(f"probe-{run.node}", {})
-        run.bucket.delete(f"probe-{run.node}")
+    run.bucket.write(f"probe-{run.node}", {})
+    run.bucket.delete(f"probe-{run.node}")
 
 
 @contextmanager

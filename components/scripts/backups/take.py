@@ -196,7 +196,7 @@ class Run:
                 self.finish_backup(destination, *upload, captured, runs)
 
     def open_repository(self, source: Source) -> Destination:
-        """Finds or creates a sound repository for a source. Records a loss if the last good backup is gone."""
+        """Finds or creates a sound repository for a source. Records a loss if its last backup is gone."""
         self.journal.announce(f"checking the earlier backups of {source.name}")
         target = source.target
         # The volumes of a template share one result, which says nothing about a new volume.

@@ -26,8 +26,8 @@ MISSED = {
     "snapshots": "the last two scheduled runs did not take a snapshot of each volume",
 }
 AFTER_DAMAGE = (
-    "`digitalocean-swarm volumes backups` lists the remaining backups. Make sure that the bucket has no expiry"
-    " rule. Then run `digitalocean-swarm volumes backup`, which ends this report"
+    "`digitalocean-swarm volumes backups` lists the remaining backups. Make sure that the bucket has no"
+    " expiry rule. Then run `digitalocean-swarm volumes backup`, which ends this report"
 )
 END_OF_SHRINKAGE = "Otherwise run `digitalocean-swarm volumes backup`, which ends this report"
 

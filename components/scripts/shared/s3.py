@@ -131,7 +131,7 @@ def list_entries(get: Callable[[dict[str, str]], bytes], prefix: str, delimiter:
 
 
 def parse_page(body: bytes) -> ElementTree.Element:
-    """Parses a page of a listing. Any other response is an error, so that it is not taken for an empty list."""
+    """Parses a page of a listing. Any other response is an error, and not an empty list."""
     try:
         page = ElementTree.fromstring(body)
     except ElementTree.ParseError as error:

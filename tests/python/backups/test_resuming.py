@@ -6,8 +6,10 @@ import re
 import shutil
 import subprocess
 import time
+from contextlib import nullcontext
 from dataclasses import replace
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from helpers.backup_node import DAY, PREFIX
@@ -15,10 +17,12 @@ from helpers.cluster import Cluster, request, service
 from helpers.s3_bucket import Fault
 
 from alerts.problems import public_text
+from backups.plan import BackupPlan, WritingJob
 from backups.restic import Repository
 from backups.retries import note_refused_writes
 from backups.settings import load_settings
 from checks import backups as checks
+from model.backups import Target
 
 DATA, UPLOADS = "shop_data", "shop_uploads"
 # The timer of first backups, which also repeats failed backups, runs this often.
@@ -232,15 +236,16 @@ def test_a_failure_stops_no_other_volume_and_is_repeated_within_the_hour(node, u
     assert (problems(node), unreported(node), len(node.backups(UPLOADS))) == ("", "", 2)
 
 
-def test_a_backup_is_repeated_three_times_and_a_refusal_of_writes_is_reported(node):
+@pytest.mark.parametrize("refused", ["PUT", "DELETE"])
+def test_a_backup_is_repeated_three_times_and_a_refusal_of_writes_is_reported(node, refused):
     back_up(node)
-    node.bucket.faults.append(Fault("PUT"))
+    node.bucket.faults.append(Fault(refused))
     assert node.back_up().status == 1
     node.bucket.requests.clear()
 
     tick(node, 48)
-    assert [method for method, _, _ in node.bucket.requests].count("PUT") == 3
-    assert re.search("refused PUT .*AccessDenied.* storage limit", unreported(node))
+    assert [method for method, _, _ in node.bucket.requests].count(refused) == 3
+    assert re.search(f"refused {refused} .*AccessDenied.* storage limit", unreported(node))
 
 
 def test_a_node_without_data_reports_a_refusal_until_it_can_write(restic_node):
@@ -313,6 +318,34 @@ def test_a_lock_is_not_called_damage_and_a_stale_lock_is_removed(node, foreign_r
     foreign_restic.wait()
     tick(node, 1)
     assert states(node) == [("good", True)]
+
+
+def test_a_damaged_lock_stops_no_backup(node, foreign_restic):
+    foreign_restic.kill()
+    foreign_restic.wait()
+    damage(node, node.bucket.keys("/locks/")[0], "flip")
+    back_up(node)
+    assert (problems(node), len(node.backups())) == ("", 1)
+
+
+@pytest.mark.parametrize(
+    ("hostname", "after", "is_published"), [("n1", TICK, True), ("n0", TICK, False), ("n1", 24 * TICK, False)]
+)
+def test_a_manager_keeps_the_plan_current_while_a_worker_may_repeat_a_jobs_backup(
+    node, monkeypatch, hostname, after, is_published
+):
+    back_up(node, after=0)
+    swarm = Mock(nodes=[Mock(hostname="n0", is_manager=True), Mock(hostname="n1", is_manager=False)])
+    plan = BackupPlan(
+        1, [Target(DATA, "here", hostname, "live")], jobs=[WritingJob("dump", [DATA], False, False, True)]
+    )
+    monkeypatch.setattr("backups.runs.swarm_if_manager", lambda _: swarm)
+    monkeypatch.setattr("backups.runs.handling_plan_as_manager", lambda *_: nullcontext())
+    monkeypatch.setattr("backups.runs.make_plan", lambda *_: plan)
+
+    node.wait(after)
+    assert node.run("first").status == 0
+    assert (json.loads(node.bucket.objects[f"{PREFIX}/plan.json"])["time"] == 1) == is_published
 
 
 def test_a_shrinkage_reaches_status_and_the_alerts_until_the_next_backup(node):
