@@ -12,6 +12,7 @@ from backups.journal import STARTED, Journal, try_lock_journal
 from backups.ownership import keep_ownership
 from backups.plan import BackupPlan, current_plan, make_plan, publish_plan, swarm_if_manager
 from backups.retries import ALL, DELAYS, Retries
+from backups.set_up import try_writing
 from backups.settings import load_settings
 from backups.take import ERRORS, Run, public_message_of
 from model.mounts import overlaps
@@ -90,11 +91,10 @@ def repeat_failed_backups(node: str, retries: Retries) -> None:
 
 
 def require_writes(run: Run) -> None:
-    """Fails unless this cluster may write to the bucket and delete in it. restic would retry a refusal for
-    minutes, and drop its code. A node without data would not notice the refusal at all."""
+    """Fails unless this cluster may write to the bucket and delete in it. A node without data would
+    otherwise not notice a refusal."""
     keep_ownership(run.settings, run.bucket)
-    run.bucket.write(f"probe-{run.node}", {})
-    run.bucket.delete(f"probe-{run.node}")
+    try_writing(run.node, run.bucket)
 
 
 @contextmanager
