@@ -11,6 +11,7 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
     "Move a cluster out of a clone": ["a scenario runs it in another folder"],
     "Random walks": ["one of the scenarios is a walk"],
     "Random damage": ["these commands run a scenario"],
+    "Random damage to a bucket": ["CI runs its first seeds"],
     "Random edits": ["one of the scenarios is a short run"],
   },
   "README.md": {

@@ -10,7 +10,7 @@ from typing import Optional
 from backups.bucket import Bucket
 from backups.journal import FOLDER, RUNTIME, save_json
 from backups.ownership import keep_ownership
-from backups.plan import BackupPlan, make_plan, publish_plan
+from backups.plan import BackupPlan, make_plan, publish_plan, read_plan
 from backups.settings import Settings
 from backups.sources import containers, sources_of
 from client.parse import parse_time
@@ -63,7 +63,7 @@ def handling_plan_as_worker(bucket: Bucket) -> Iterator[Optional[BackupPlan]]:
         yield None
         return
 
-    plan = BackupPlan.parse(bucket.read("plan"))
+    plan = read_plan(bucket)
     yield plan if plan.time != handled_plan_time else None
 
     # The plan covers the data that is older than the plan. While a deployment or job has yet to fill any

@@ -70,6 +70,14 @@ class BackupPlan:
         return [target for target in self.targets if target.hostname == hostname]
 
 
+def read_plan(bucket: Bucket) -> BackupPlan:
+    """Returns the published plan. If that plan is gone or damaged, returns an empty plan with the time 0."""
+    try:
+        return BackupPlan.parse(bucket.read("plan"))
+    except TypeError:
+        return BackupPlan()
+
+
 def make_plan(who: str, swarm: Swarm) -> BackupPlan:
     """Returns the backup plan: which data each node must back up, and which jobs and services write to it."""
     targets = list(backup_targets(swarm))

@@ -11,7 +11,7 @@ from backups.bucket import Bucket
 from backups.history import BackupHistory, is_unverified, read_history
 from backups.journal import Journal
 from backups.ownership import end_loss, keep_ownership
-from backups.plan import BackupPlan, make_plan, publish_plan
+from backups.plan import BackupPlan, make_plan, publish_plan, read_plan
 from backups.restic import Repository
 from backups.restore import Swap, restore, swap_all
 from backups.settings import load_settings
@@ -109,7 +109,7 @@ def list_backups(names: Sequence[str], prefix: str) -> None:
                 for name in history.names
                 if not (history.of(name) or history.has_gap(name) or history.is_off(name))
             ],
-            "retired": retired_names(history, BackupPlan.parse(Bucket(storage).read("plan"))),
+            "retired": retired_names(history, read_plan(Bucket(storage))),
         }
     )
 

@@ -63,6 +63,35 @@ def test_a_file_with_a_damaged_part_and_its_links_do_not_keep_their_names(restic
     assert set(node.files(COPY)) == {"day", f"{name}.damaged", "z-link.damaged"}
 
 
+def test_a_pack_that_ends_early_costs_only_its_last_file(restic_node):
+    node = restic_node
+    pack = back_up(node, {f"[{size}]": noise(size) for size in (5000, 6000, 600_000, 700_000)})
+    node.bucket.objects[pack] = node.bucket.objects[pack][:-1000]
+
+    [lost] = fetch(node, accepts_damage=True).reply["damage"]["files"]
+    assert node.files(COPY).items() >= {item for item in node.files(NAME).items() if item[0] != lost}
+    assert lost not in node.files(COPY)
+
+
+def test_a_folder_that_cannot_be_listed_costs_only_its_own_files(restic_node):
+    node = restic_node
+    data_pack = back_up(node, {"old/rows": noise(50_000), "day": "tuesday"})
+    [tree_pack] = set(node.bucket.keys(f"^{node.repository(NAME)}/data/")) - {data_pack}
+    # The pack begins with the innermost folder.
+    node.bucket.flip_bit(tree_pack, 20)
+
+    assert list(fetch(node, accepts_damage=True).reply["damage"]["files"]) == ["old"]
+    assert node.files(COPY) == {"day": b"tuesday"}
+
+
+def test_a_damaged_plan_blocks_no_restore(restic_node):
+    node = restic_node
+    back_up(node, {"day": "monday"})
+    plan = f"{PREFIX}/plan.json"
+    node.bucket.flip_bit(plan, node.bucket.objects[plan].index(b"hostname"))
+    assert fetch(node).reply == {}
+
+
 def test_damage_in_a_folder_that_is_left_out_needs_no_consent(restic_node):
     node = restic_node
     pack = back_up(node, {"inner/rows": noise(50_000)})

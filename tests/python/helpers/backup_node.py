@@ -41,7 +41,7 @@ HOST_FOLDERS = (
 )
 MODULES = [
     *(f"backups.{module.name}" for module in pkgutil.iter_modules(backups.__path__)),
-    *("checks.backups", "cli.main", "client.timers", "volumes.backups"),
+    *("checks.backups", "cli.main", "volumes.backups"),
 ]
 # The objects of a new repository, by the end of their keys.
 EMPTY_REPOSITORY = {}
@@ -254,7 +254,10 @@ def patches_for(node):
     yield patch("time.sleep", lambda seconds: real_sleep(seconds) if seconds < 0.25 else node.wait(seconds))
     yield patch("os.sync", lambda: None)
 
-    for module in map(import_module, MODULES):
+    modules = [import_module(name) for name in MODULES]
+    # Released versions have the module of the timers in another package.
+    modules.append(sys.modules[import_module("checks.backups").has_volume_backups.__module__])
+    for module in modules:
         for name, value in list(vars(module).items()):
             if isinstance(value, (str, Path)) and str(value).startswith(HOST_FOLDERS):
                 yield patch.object(module, name, type(value)(f"{node.root}{value}"))

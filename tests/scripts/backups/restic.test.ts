@@ -6,7 +6,12 @@ import { needing } from "../../needs";
 
 const HANGS_MS = 900_000;
 
-needing("python", "venv", "openssl", "restic")(
+needing(
+  "python",
+  "venv",
+  "openssl",
+  "restic",
+)(
   "the tests in tests/python that run the real restic pass",
   async () => {
     const script = path.join(__dirname, "../../../tools/python/test.sh");
