@@ -11,6 +11,7 @@ import { RunFailed } from "../drivers";
 import { measureMove } from "./application/move";
 import { withSite } from "./application/site";
 import { measureBackup } from "./backup";
+import { measureBackupOfFiles } from "./backup-files";
 import { measureBusy } from "./busy";
 import { measureCompose } from "./compose";
 import { measureDaily, measureRollback } from "./daily";
@@ -55,6 +56,7 @@ const BENCHMARKS = {
   plan: measurePlan,
   move: () => withSite(SCRATCH, say, site => measureMove(site, say)),
   backup: () => measureBackup([200, 2000]),
+  "backup-files": () => measureBackupOfFiles([20_000, 200_000]),
   compose: () => measureCompose(SCRATCH),
   env: () => measureEnv(SCRATCH),
   hash: () => measureHash(SCRATCH),
@@ -85,6 +87,7 @@ program
       "plan: planning the deployment of many services",
       "move: moving a volume from one node to another",
       "backup: backing up and restoring a volume",
+      "backup-files: backing up a volume with many small files",
       "compose: reading large compose files",
       "env: `env list` and `env set` with many variables",
       "hash: hashing a large build context",

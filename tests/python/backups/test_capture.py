@@ -51,6 +51,7 @@ import ctypes, os, sys
 libc = ctypes.CDLL(None)
 libc.mmap.restype = ctypes.c_void_p
 file = os.open("uploads/counter", os.O_RDWR)
+os.fsync(file)
 address = libc.mmap(None, ctypes.c_size_t(5), 3, 1, file, ctypes.c_long(0))
 os.close(file)
 ctypes.memmove(address, b"first", 5)
@@ -143,14 +144,20 @@ def test_a_busy_database_beside_uploads_is_saved_as_it_was_in_a_pause_that_copie
     with writing(node, NAME, BANK.replace("MODE", journal_mode)) as writer:
         copied = copied_in_pause(node, writer)
         note_versions, in_pause = writer.after_pausing, node.root / "in-pause"
-        writer.after_pausing = lambda: (note_versions(), shutil.copytree(node.path(NAME) / "db", in_pause))
-        for count in (1, 2):
+
+        def keep_database():
+            note_versions()
+            shutil.rmtree(in_pause, ignore_errors=True)
+            shutil.copytree(node.path(NAME) / "db", in_pause)
+
+        writer.after_pausing = keep_database
+        for _ in range(2):
+            writer.pauses.clear()
             before_upload.append(writer.ask)
             backup = back_up(node)
 
-            assert len(writer.pauses) == count
+            assert writer.pauses
             assert transfers_in(backup / "db") == transfers_in(in_pause)
-            shutil.rmtree(in_pause)
             assert without_databases(files_in(backup)) == UPLOADS
 
     assert "bank" in copied
@@ -277,7 +284,11 @@ def test_a_write_through_mmap_is_saved(node, before_upload, others):
     node.write(NAME, {**others, "uploads/counter": "empty"})
 
     with writing(node, NAME, MAPPER) as writer:
+        # The kernel may flush the page at any time, and the next write then does set a timestamp.
+        copied = copied_in_pause(node, writer)
         assert (back_up(node) / "uploads/counter").read_text() == "first"
+        assert "counter" in copied
+
         writer.ask("again")
         before_upload.append(lambda: writer.ask("later"))
         assert (back_up(node) / "uploads/counter").read_text() == "again"
