@@ -161,7 +161,7 @@ export async function damagedBackup(stack: DirectStack, storage: Storage): Promi
   assert.equal(await stack.exec("web", "ls /data"), "file");
   const damaged = advised(refusal, /(picture-\d+)/);
   const advice = advised(refusal, /digitalocean-swarm (volumes restore [^`\n]*--accept-damage[^`\n]*)/);
-  say(await run(world, advice));
+  say(await run(world, `${advice} --yes`));
   const isIntact = (line: string) => !line.endsWith(` ${damaged}`);
   assert.deepEqual((await sums()).filter(isIntact), original.filter(isIntact));
 
