@@ -7,8 +7,10 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from checks.violation import Rule, Violation, redeploy_setting
+from model.copy import Copy, CopyState
 from model.health import crash_loop_failures, lacks_address, lacks_tasks, last_error, task_counts
 from model.isolation import NameIndex, how_to_close
+from model.lease import how_to_unlock
 from model.mounts import DISPOSABLE_LABEL, is_path
 from model.service import Lifecycle, Service, State, Task
 from model.spec import Scale
@@ -115,6 +117,9 @@ def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
     fix = f"`docker service ps --no-trunc {spec.name}` on a manager shows the details"
     if service.stopped_replicas and spec.label(OWNER_LABEL):
         fix = f"The swarm does not start it again. To start it, {how_to_redeploy(spec.stack)}"
+    for name, node in locked_data(swarm, service):
+        why = f"a `volumes` command has stopped the service, and locked {name}"
+        fix = how_to_unlock(name, node.hostname, name in swarm.half_replaced)
 
     what = f"{title_of(service)} runs {running} of {desired} tasks"
     if any(lacks_address(swarm, task) for task in service.tasks):
@@ -131,6 +136,16 @@ def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
             containers=failed,
             awaited_nodes=awaited_nodes(swarm, service),
         )
+
+
+def locked_data(swarm: Swarm, service: Service) -> list[tuple[str, Node]]:
+    """Returns the locked volumes and paths that a service is pinned to, each with its node."""
+    return [
+        (name, node)
+        for name, copy_id in service.spec.pins.items()
+        for node in swarm.nodes
+        if node.copies.get(name) == Copy(copy_id, CopyState.LOCKED)
+    ]
 
 
 def awaited_nodes(swarm: Swarm, service: Service) -> list[str]:

@@ -94,6 +94,7 @@ def test_the_failures_of_an_earlier_version_do_not_count():
     ("damage", "text"),
     [
         (lambda c: c.set_data_label("n0", "shop_rows", "held:here"), "are stopped while it is copied"),
+        (lambda c: c.set_data_label("n0", "shop_rows", "held:here"), "1 tasks: a `volumes` command has"),
         (lambda c: c.set_data_label("n0", "shop_rows", None), "shop_db waits for shop_rows"),
         (lambda c: setattr(c, "may_be_deleted", {"shop_rows"}), "`deleteData` lets any deployment delete it"),
         (lambda c: c.services.pop("shop_web"), "the service shop_web of the stack shop is gone"),

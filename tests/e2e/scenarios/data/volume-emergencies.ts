@@ -3,6 +3,7 @@ import * as assert from "node:assert/strict";
 import { openSync, statSync } from "node:fs";
 import { readdir, readFile, writeFile } from "node:fs/promises";
 
+import type { Copy } from "../../../../commands/inspect/data";
 import { run, startCommand, swarm } from "../../clients/commands";
 import { advised, type DirectStack } from "../../clients/direct-stack";
 import { must } from "../../faults/fault";
@@ -27,8 +28,9 @@ async function removeStack({ world, name }: DirectStack): Promise<void> {
     for (const node of world.nodes)
       assert.equal(await must(world, node, `docker ps --all --quiet --filter name=${name}_`), "");
   });
-  for (const volume of new Set((await run(world, "volumes")).match(new RegExp(`^${name}_\\S+`, "gm"))))
-    await run(world, `volumes remove --yes ${volume}`);
+  const { copies } = JSON.parse(await run(world, "volumes --json")) as { copies: Copy[] };
+  for (const copy of copies.filter(copy => copy.name.startsWith(`${name}_`)))
+    await run(world, `volumes remove --yes ${copy.name} --from ${copy.hostname}`);
 }
 
 /** Starts a command, and calls `interrupt` when the command runs `program` on the worker while `condition` is true. */
@@ -41,12 +43,13 @@ async function interruptAt(
   const wait = "touch /run/held; while [ -e /run/held ]; do sleep 1; done; exit 1";
   await wrapProgram(world, program, `if ${condition}; then ${wait}; fi`);
   const child = startCommand(world, line.split(" "), { outputs: {} });
+  const printed = child.then(({ stderr }) => stderr);
   try {
     await world.eventually(300, `${line} to run ${program}`, () => onWorker(world, "test -e /run/held"));
     await interrupt(() => child.kill("SIGKILL"));
   } finally {
     await onWorker(world, `rm -f /usr/local/bin/${program} /run/held`);
-    say(`$ ${line}\n${(await child).stderr}`);
+    say(`$ ${line}\n${await printed}`);
   }
 }
 
