@@ -10,8 +10,9 @@ from collections.abc import Iterable
 from concurrent.futures import ThreadPoolExecutor
 from typing import Optional
 
+from backups import BackupError
 from backups.bucket import Bucket
-from backups.restic import Repository, ResticFailed
+from backups.restic import Repository, ResticFailed, cause_in
 from backups.settings import Settings
 from model.backups import current_key
 from shared.engine import Json
@@ -22,7 +23,8 @@ OBJECT_NAME = re.compile(r"config|(keys|index|snapshots|data/[0-9a-f]{2})/[0-9a-
 LEAST_CONFIG_BYTES = 32
 # What restic prints only about stored data. An outage also ends in "repository contains errors".
 DAMAGE = re.compile(
-    r"pack \w+: (does not exist|unexpected file size)"
+    r"pack (?P<missing>\w+): does not exist"
+    r"|pack \w+: unexpected file size"
     r"|(blob|id) \S+ not found in (index|repository)"
     r"|config or key \w+ is damaged"
     r"|ciphertext verification failed"
@@ -62,15 +64,21 @@ def opening_damage(repository: Repository, bucket: Optional[Bucket] = None) -> s
     return altered_object(bucket, folder, filter(OBJECT_NAME.fullmatch, keys)) if keys else "its key is gone"
 
 
-def damage_by_restic(repository: Repository, *args: str) -> str:
+def damage_by_restic(repository: Repository, *args: str, objects: Iterable[str] = ()) -> str:
     """Runs a command of restic that only reads. Returns the damage that restic has met, or an empty string.
-    Raises any other error."""
+    Raises any other error.
+
+    objects: the objects that are known to exist. If restic fails to list the packs, it calls each missing.
+    """
     try:
         repository.run(*args, "--no-lock", stop_at=DAMAGE)
     except ResticFailed as error:
-        if match := DAMAGE.search(error.errors):
-            return f'restic reports "{match[0]}"'
-        raise
+        if not (match := DAMAGE.search(error.errors)):
+            raise
+        if match["missing"] and any(hash_in(name).startswith(match["missing"]) for name in objects):
+            failure = f"`restic {args[0]}` could not list {repository.folder} in the bucket"
+            raise BackupError(f"{failure}: {cause_in(error.errors[: match.start()])}", failure) from error
+        return f'restic reports "{match[0]}"'
     return ""
 
 

@@ -8,6 +8,7 @@ delete packs from which restic can still restore most files.
 import time
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import asdict, dataclass, field
+from itertools import takewhile
 from pathlib import Path
 
 from backups import BackupError
@@ -24,6 +25,7 @@ from backups.ownership import record_damage
 from backups.restic import CACHE, Repository
 from backups.settings import Settings
 from backups.sources import Source
+from client.parse import iso_time
 from model.backups import backup_key, current_key, numbered_key, repository_number
 from model.snapshots import DAY_SECONDS, Snapshot
 from shared.engine import Json
@@ -35,6 +37,9 @@ CHECKED_BYTES, MOST_PARTS = 128 << 20, 30
 CHECK_SECONDS = 7 * DAY_SECONDS
 # The limit for listing a repository that was set aside.
 SET_ASIDE_SECONDS = 60
+# The least age at which a new repository without a backup is replaced: the first in a row, the second, and
+# so on. The last value applies to all further ones.
+REPLACEMENT_DELAYS = (0, DAY_SECONDS / 2, 2 * DAY_SECONDS, 7 * DAY_SECONDS)
 
 
 @dataclass
@@ -81,7 +86,8 @@ class Destination(Source):
         is_as_left = (objects, config) == (inventory.objects, inventory.config)
         if not (is_as_left and 0 <= time.time() - inventory.checked_at < CHECK_SECONDS):
             part, parts = self.part_to_read(objects)
-            if damage := damage_by_restic(repository, "check", f"--read-data-subset={part + 1}/{parts}"):
+            subset = f"--read-data-subset={part + 1}/{parts}"
+            if damage := damage_by_restic(repository, "check", subset, objects=objects):
                 return damage
             inventory.objects, inventory.config, inventory.checked_at = objects, config, time.time()
         return ""
@@ -163,7 +169,8 @@ def open_destination(settings: Settings, bucket: Bucket, source: Source) -> tupl
     key, note = current_key(backup_key(source.name, source.target.mark), bucket.repositories()), ""
     if objects := list_objects(bucket, f"data/{key}"):
         current = destination_at(key, parse_inventory(bucket.read(f"inventories/{key}")))
-        if not (damage := current.find_damage(objects)):
+        # A single wrong response of the storage is no damage, so damage must be found twice.
+        if not (damage := current.find_damage(objects) and current.find_damage(objects)):
             remove_damaged_locks(bucket, current.folder)
             current.save_inventory()
             return current, ""
@@ -174,6 +181,7 @@ def open_destination(settings: Settings, bucket: Bucket, source: Source) -> tupl
         key = numbered_key(key, repository_number(key) + 1)
         # An interrupted `restic init` leaves only a key.
         if any(not name.startswith("keys/") for name in objects):
+            limit_new_repositories(bucket, current.key, damage)
             note = record_damage(bucket, source.name, current.folder, damage, f"data/{key}")
 
     created = destination_at(key, Inventory(checked_at=time.time()))
@@ -182,6 +190,24 @@ def open_destination(settings: Settings, bucket: Bucket, source: Source) -> tupl
     Repository(settings, created.folder).run("init")
     created.inventory.config = bucket.digest(f"{created.folder}/config")
     return created, note
+
+
+def limit_new_repositories(bucket: Bucket, key: str, damage: str) -> None:
+    """Fails if it is too early to replace the damaged repository `key`. Each repository keeps a full upload,
+    so a storage that damages every upload would otherwise fill up with them."""
+    keys = (numbered_key(key, number) for number in range(repository_number(key), 1, -1))
+    inventories = (parse_inventory(bucket.read(f"inventories/{other}")) for other in keys)
+    unused = list(takewhile(lambda inventory: inventory.checked_at and not inventory.backups, inventories))
+    if not unused:
+        return
+
+    due_at = unused[0].checked_at + REPLACEMENT_DELAYS[: len(unused)][-1]
+    if time.time() < due_at:
+        raise BackupError(
+            f"{len(unused)} new repositories in a row were damaged before their first backup was finished"
+            f" (data/{key}: {damage}), so no further repository is started before {iso_time(due_at)}. Check"
+            " the storage and the node's memory. To back up sooner, set another `volumeBackups.prefix`"
+        )
 
 
 def parse_inventory(value: Json) -> Inventory:

@@ -181,6 +181,19 @@ def test_an_upload_that_the_bucket_has_altered_is_no_backup(node):
     assert_last_backup_restores(node)
 
 
+def test_a_bucket_that_alters_each_upload_does_not_get_a_new_repository_with_each_attempt(node):
+    store = node.bucket.on_upload
+    node.bucket.on_upload = lambda key, body: store(key, body[::-1] if len(body) > 200_000 else body)
+    node.back_up()
+    tick(node, 14)
+    assert "set another `volumeBackups.prefix`" in problems(node)
+    assert len(node.bucket.keys(f"{DATA}/config")) == 3
+
+    node.bucket.on_upload = store
+    back_up(node)
+    assert_last_backup_restores(node)
+
+
 @pytest.mark.parametrize(
     "fault",
     [
@@ -200,6 +213,23 @@ def test_an_outage_or_a_wrong_password_sets_no_repository_aside(node, fault):
 
     assert node.back_up().status == 1
     assert (fault.code if fault else "wrong password") in node.result(DATA)["error"]
+    assert not node.bucket.keys("here_2")
+
+
+@pytest.mark.parametrize("url", ["/config", "/index/", "/data/[0-9a-f]{2}/"])
+def test_one_wrong_response_sets_no_repository_aside(node, url):
+    back_up(node)
+    node.bucket.faults.append(Fault("GET", url, 404, "NoSuchKey", times=2 if "config" in url else 1))
+    back_up(node)
+    assert not node.bucket.keys("here_2")
+
+
+def test_packs_that_restic_cannot_list_are_not_called_missing(node):
+    back_up(node)
+    # Only restic lists the packs by themselves.
+    node.bucket.faults.append(Fault("LIST", f"prefix={node.repository(DATA)}/data/"))
+    assert node.back_up(after=8 * DAY).status == 1
+    assert "could not list" in node.result(DATA)["error"]
     assert not node.bucket.keys("here_2")
 
 
