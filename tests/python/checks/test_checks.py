@@ -94,7 +94,6 @@ def test_the_failures_of_an_earlier_version_do_not_count():
     ("damage", "text"),
     [
         (lambda c: c.set_data_label("n0", "shop_rows", "held:here"), "are stopped while it is copied"),
-        (lambda c: c.set_data_label("n0", "shop_rows", "held:here"), "1 tasks: a `volumes` command has"),
         (lambda c: c.set_data_label("n0", "shop_rows", None), "shop_db waits for shop_rows"),
         (lambda c: setattr(c, "may_be_deleted", {"shop_rows"}), "`deleteData` lets any deployment delete it"),
         (lambda c: c.services.pop("shop_web"), "the service shop_web of the stack shop is gone"),
@@ -110,6 +109,16 @@ def test_a_finding(damage, text):
     assert findings(cluster) == ""
     damage(cluster)
     assert text in findings(cluster)
+
+
+def test_a_service_with_locked_data_gets_the_advice_for_the_lock():
+    cluster = Cluster()
+    cluster.deploy(request({"db": service("rows")}))
+    cluster.set_data_label("n0", "shop_rows", "held:here")
+    cluster.exit("shop_db", State.SHUTDOWN)
+    lock, stopped_service = check_swarm(cluster.swarm, Quorum([], ()))
+    assert "runs 0 of 1 tasks: a `volumes` command has stopped the service" in stopped_service.what
+    assert stopped_service.fix == lock.fix
 
 
 @pytest.mark.parametrize(
