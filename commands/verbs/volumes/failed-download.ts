@@ -45,10 +45,14 @@ export function withDownloadAdvice(
     other =>
       copyOf(other) === copyOf(backup) && other.time < backup.time && other.size > 0 && isComplete(other),
   );
+  const again = restoreCommand(words, options.at, options);
   const advice = [
-    damage
-      ? `All other files are intact. To restore the backup without those files, run ${restoreCommand(words, options.at, { ...options, acceptDamage: true })}`
-      : `To try again, run ${restoreCommand(words, options.at, options)}`,
+    ...(damage
+      ? [
+          `All other files are intact. To restore the backup without those files, run ${restoreCommand(words, options.at, { ...options, acceptDamage: true })}`,
+          `If the bucket has only refused or failed a request, no file may be lost. Once the bucket works, run ${again}`,
+        ]
+      : [`To try again, run ${again}`]),
     ...(earlier
       ? [
           `To try the previous backup, which may have the same problem, run ${restoreCommand(words, restoreCutoffTime(list, earlier, words), options)}`,

@@ -70,6 +70,7 @@ resticTest("one damaged file of 500 is named, and the others are restored once t
     const { error } = await node.run("volumes restore --yes");
     const named = [...error.matchAll(/^ {2}"(.*)" is missing$/gm)].map(([, name]) => name);
     expect(named).toHaveLength(1);
+    expect(advisedRestores(error)).toContain(`volumes restore ${UPLOADS}`);
     expect(await node.files(UPLOADS)).not.toHaveProperty(["a/0"]);
 
     expect(await follow(node, error)).toContain(`"${named[0]}" is missing`);

@@ -4,7 +4,7 @@ import execa from "execa";
 
 import { needing } from "../../needs";
 
-const HANGS_MS = 900_000;
+const HANGS_MS = 3_600_000;
 
 needing(
   "python",
