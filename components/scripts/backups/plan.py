@@ -168,12 +168,12 @@ def await_plan(who: str, bucket: Bucket) -> BackupPlan:
     """Waits for a manager to publish a current backup plan, and returns that plan. Falls back to the last
     plan, so that backups continue while the managers are down."""
     began = time.time()
-    while (plan := bucket.read("plan")).get("time", 0) < began - SKEW_SECONDS:
+    while (plan := read_plan(bucket)).time < began - SKEW_SECONDS:
         if time.time() - began > WAIT_SECONDS:
             say(who, f"waited {WAIT_SECONDS} s for a manager to publish the list of data")
             break
         time.sleep(POLL_SECONDS)
 
-    if not plan:
+    if not plan.time:
         raise BackupError("no manager has published the list of data: run `digitalocean-swarm status`")
-    return BackupPlan.parse(plan)
+    return plan

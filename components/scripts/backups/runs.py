@@ -10,7 +10,7 @@ from backups.first import handling_plan_as_manager, handling_plan_as_worker, key
 from backups.freeze import release
 from backups.journal import STARTED, Journal, try_lock_journal
 from backups.ownership import keep_ownership
-from backups.plan import BackupPlan, current_plan, make_plan, publish_plan, swarm_if_manager
+from backups.plan import current_plan, make_plan, publish_plan, read_plan, swarm_if_manager
 from backups.retries import ALL, DELAYS, Retries
 from backups.set_up import try_writing
 from backups.settings import load_settings
@@ -82,8 +82,8 @@ def repeat_failed_backups(node: str, retries: Retries) -> None:
         require_writes(run)
         swarm = swarm_if_manager(node)
         # Managers publish no plan for this run, so a worker does not wait for one.
-        stored = {} if swarm else run.bucket.read("plan")
-        plan, is_trusted = (BackupPlan.parse(stored), False) if stored else current_plan(node, run.bucket)
+        stored = None if swarm else read_plan(run.bucket)
+        plan, is_trusted = (stored, False) if stored and stored.time else current_plan(node, run.bucket)
         keys = [target.key for target in plan.local_targets() if {ALL, target.key} & set(retries.keys)]
         retries.save(keys)
         run.take_all(plan, is_trusted, only=keys)

@@ -298,6 +298,16 @@ def test_a_node_without_data_reports_a_refusal_until_it_can_write(restic_node):
     assert json.loads(node.bucket.objects[f"{PREFIX}/owner.json"])["id"] == "cluster-new"
 
 
+def test_a_repetition_reports_a_damaged_plan(node):
+    node.bucket.faults.append(Fault("PUT", times=1))
+    assert node.back_up().status == 1
+    plan = f"{PREFIX}/plan.json"
+    node.bucket.flip_bit(plan, node.bucket.objects[plan].index(b"hostname"))
+
+    tick(node, 3)
+    assert "no manager has published" in unreported(node)
+
+
 def test_a_killed_backup_is_repeated(node, monkeypatch):
     def kill(*_):
         raise KeyboardInterrupt
