@@ -26,6 +26,12 @@ const CAPABILITIES = {
     succeeds("unshare --net sh -c 'ip link && nft list ruleset && iptables -S'"),
   ],
   mount: ["the right to mount", succeeds("unshare --mount mount --bind /tmp /tmp")],
+  ctimes: [
+    "root, and a temporary folder on ext4 or XFS",
+    succeeds(
+      '[ "$(id -u)" = 0 ] && stat --file-system --format %T "${TMPDIR:-/tmp}" | grep -qE "^(ext|xfs)"',
+    ),
+  ],
   loop: [
     "loop devices and mkfs.ext4",
     succeeds(": </dev/loop-control && losetup --find && command -v mkfs.ext4"),
