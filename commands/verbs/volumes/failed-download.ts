@@ -50,7 +50,7 @@ export function withDownloadAdvice(
     ...(damage
       ? [
           `All other files are intact. To restore the backup without those files, run ${restoreCommand(words, options.at, { ...options, acceptDamage: true })}`,
-          `If the bucket has only refused or failed a request, no file may be lost. Once the bucket works, run ${again}`,
+          `If the bucket has only refused or failed a request, the files above may be intact too. Once the bucket works, run ${again}`,
         ]
       : [`To try again, run ${again}`]),
     ...(earlier
