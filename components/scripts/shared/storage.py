@@ -104,6 +104,5 @@ def request_storage(
         reason += f" ({code})" if code else ""
     except (OSError, http.client.HTTPException) as error:
         reason = str(error)
-    raise StorageError(
-        status, f"the storage at {storage.endpoint} refused {method} {path}, or did not answer: {reason}", code
-    )
+    message = f"the storage at {storage.endpoint} refused {method} {path}, or did not answer: {reason}"
+    raise StorageError(status, message, code)
