@@ -31,6 +31,7 @@ from backups.writes import has_reliable_ctimes
 from model.backups import BACKUP_LABEL, DUMP_RECIPE, PAUSE
 from model.snapshots import Snapshot
 from shared.engine import EngineError
+from shared.progress import say
 
 # So little data is copied in a moment.
 FEW_FILES, FEW_BYTES = 1000, 32 * MIB
@@ -132,12 +133,23 @@ class Capture:
         # Files that are read in place go first, so that they have the least time to change.
         uploads = {}
         for reading in sorted(readings, key=lambda reading: not reading.in_place):
-            path = reading.copy.readable_path()
-            uploads[reading.source] = self.try_upload(reading.source, path, taken_at, reading.flags)
-            if reading.in_place and have_others_changed(reading.in_place):
+            if not (upload := self.upload_reading(reading, taken_at)):
                 release(self.journal)
                 return self.take_paused(group, runs, may_retry, may_read_in_place=False)
+            uploads[reading.source] = upload
         return Captured(taken_at, [uploads[source] for source in group], failures, pause_note_of(seconds))
+
+    def upload_reading(self, reading: Reading, taken_at: int) -> Union[Upload, BackupError, None]:
+        """Returns what `try_upload` returns, or None if the source needs a full copy after all."""
+        try:
+            path = reading.copy.readable_path()
+        except BackupError as error:
+            # Only a reading in place needs a mount.
+            say(self.node, f"all files of {reading.source.name} are copied, because {error}")
+            return None
+
+        upload = self.try_upload(reading.source, path, taken_at, reading.flags)
+        return None if reading.in_place and have_others_changed(reading.in_place) else upload
 
     def choose_reading(self, source: Source, folder: Path, may_read_in_place: bool) -> Reading:
         """folder: where the source's local copy is made."""

@@ -13,7 +13,7 @@ import pytest
 from helpers.backup_node import files_in
 from helpers.volume_writer import let_files_age, writing
 
-from backups import BackupError, freeze
+from backups import BackupError, copies, freeze
 from backups.restic import Repository
 
 NAME = "shop_storage"
@@ -255,6 +255,16 @@ def test_the_pause_of_busy_data_copies_only_what_has_just_changed(node):
         )
         assert files_in(back_up(node)) == node.files(NAME)
     assert copied == {"300.bin"}
+
+
+def test_data_that_overlayfs_refuses_is_copied_whole(node, monkeypatch):
+    node.write(NAME, UPLOADS)
+    mount = Mock(side_effect=BackupError("`mount` failed"))
+    monkeypatch.setattr(copies, "run_mount_command", mount)
+
+    with writing(node, NAME, "log = open('log', 'w'); print(flush=True); input()"):
+        assert files_in(back_up(node)) == node.files(NAME)
+    mount.assert_called_once()
 
 
 def rewrite_with_the_same_time(file):
