@@ -46,7 +46,7 @@ const BANKS = {
     ...SQLITE,
     create: `echo picture >/data/upload; ${SQLITE.create} 'ALTER TABLE accounts ADD note; UPDATE accounts SET note = randomblob(2000)'`,
     load: `${LOAD} | sqlite3 -cmd 'PRAGMA wal_autocheckpoint = 10' /data/db`,
-    check: `grep -qx picture /data/upload && ${SQLITE.check}`,
+    check: `read -r text </data/upload && [ "$text" = picture ] && ${SQLITE.check}`,
   },
 };
 export const BANK_NAMES = Object.keys(BANKS) as (keyof typeof BANKS)[];
