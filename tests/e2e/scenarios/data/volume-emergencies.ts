@@ -170,10 +170,9 @@ export async function damagedBackup(stack: DirectStack, storage: Storage): Promi
 
   // The next backups need nothing of the damaged repository.
   const restored = await sums();
-  say((await swarm(world, ["volumes", "backup"])).stderr);
-  say((await swarm(world, ["status"])).stdout);
-  say(await run(world, "volumes backup"));
+  assert.match(await run(world, "volumes backup"), /is damaged: .* New backups go to \S+here_2/);
   await run(world, "status");
+  assert.doesNotMatch(await run(world, "volumes backup"), /is damaged/);
   await stack.exec("web", "rm /data/*");
   say(await run(world, `volumes restore ${volume} --yes`));
   assert.deepEqual(await sums(), restored);
