@@ -3,21 +3,9 @@
  *
  * Proxies never share certificates. Either the load balancer holds the certificates, or there is a single proxy.
  */
-import type * as pulumi from "@pulumi/pulumi";
+import { ADDRESS_LABEL, INGRESS_NETWORK } from "../network/ingress";
+import { type Direct, MIDDLEWARES, type ProxySettings, START_TRAEFIK, traefikSettings } from "./traefik";
 
-import { ADDRESS_LABEL, INGRESS_LABEL, INGRESS_NETWORK } from "../network/ingress";
-import type { LetsEncryptOptions, ProxyImages } from "./args";
-
-/** The port on the managers that the load balancer forwards requests to. */
-export const BEHIND_BALANCER = 8480;
-/** The path of the load balancer's health check. */
-export const CHECK_PATH = "/.well-known/ingress-ping";
-/**
- * How long a proxy keeps serving requests after it is told to stop. It fails its health check during this time, and the
- * load balancer needs 15 s to notice that.
- */
-const DRAIN_SECONDS = 25;
-const LAST_REQUESTS_SECONDS = 10;
 /** The pause between updating one proxy and the next. It lets the load balancer start using the updated proxy first. */
 const UPDATE_DELAY_SECONDS = 10;
 /** The default of `letsEncrypt.retrySeconds`. */
@@ -28,30 +16,6 @@ export const RETRY_SECONDS = 720;
  * HAProxy's configuration.
  */
 const TRAEFIK_LABEL_FILTER = encodeURIComponent('{"label":["traefik.enable"]}').replaceAll("%", "%%");
-
-interface BehindBalancer {
-  /** The IP range that is trusted to report the client's address. */
-  readonly trusted: string;
-  /** The host names that the certificate covers, if they are known. */
-  readonly certificateNames?: readonly string[];
-}
-
-interface Direct extends pulumi.Unwrap<LetsEncryptOptions> {
-  /** The name of the first manager. */
-  readonly node: string;
-}
-
-/**
- * The settings for a proxy behind a load balancer, or for one that is exposed directly. `address` is the public IP address.
- */
-export type Form = (BehindBalancer | Direct) & { readonly address: string };
-
-export interface ProxySettings {
-  readonly form: Form;
-  readonly timeoutSeconds: number;
-  readonly accessLog?: boolean;
-  readonly images?: pulumi.Unwrap<ProxyImages>;
-}
 
 /**
  * Returns the configuration of the HAProxy that filters Traefik's requests to the Docker API.
@@ -95,120 +59,21 @@ listen engine
   server engine /var/run/docker.sock
 `;
 
-const FLAGS = [
-  "--providers.swarm.endpoint=unix:///questions/filter",
-  "--providers.swarm.exposedByDefault=false",
-  `--providers.swarm.network=${INGRESS_NETWORK}`,
-  // Poll every second, because Traefik must drop a stopping task from its routes before Docker stops the task, which
-  // happens 2 s after the shutdown request.
-  "--providers.swarm.refreshSeconds=1",
-  "--providers.providersThrottleDuration=100ms",
-  "--providers.file.directory=/dynamic",
-  // If a node loses power, connections to its tasks hang. After this timeout, Traefik retries the request on another
-  // task.
-  "--serversTransport.forwardingTimeouts.dialTimeout=2s",
-  "--global.checkNewVersion=false",
-];
-const MIDDLEWARES = {
-  retry: { retry: { attempts: 3 } },
-  via: {
-    headers: {
-      // Clear `Forwarded`, because a client could forge it: Traefik overwrites only the `X-Forwarded-*` headers. Set
-      // the protocol and port to HTTPS explicitly, because Traefik sees only HTTP behind a load balancer.
-      customRequestHeaders: { Forwarded: "", "X-Forwarded-Proto": "https", "X-Forwarded-Port": "443" },
-      // After a deployment, `pulumi up` requests each URL, and uses this header to confirm that a Traefik route
-      // matched.
-      customResponseHeaders: { Via: "1.1 traefik" },
-    },
-  },
-};
-/** Returns Traefik's flags for the entry point that serves the sites. */
-const entryPointFlags = (entryPoint: string, port: number, timeoutSeconds: number): string[] =>
-  [
-    `address=:${port}`,
-    "asDefault=true",
-    "http.middlewares=via@file,retry@file",
-    `transport.respondingTimeouts.readTimeout=${timeoutSeconds}s`,
-  ].map(flag => `--entryPoints.${entryPoint}.${flag}`);
-
-/** The parts of Traefik's service definition that depend on whether there is a load balancer. */
-interface TraefikSettings {
-  readonly flags: readonly string[];
-  readonly ports: readonly number[];
-  readonly labels: Readonly<Record<string, string>>;
-  readonly graceSeconds: number;
-  readonly service?: object;
-}
-
-/** Returns Traefik's settings for serving plain HTTP behind a load balancer. */
-function behindBalancer(
-  { trusted, certificateNames }: BehindBalancer,
-  timeoutSeconds: number,
-): TraefikSettings {
-  return {
-    flags: [
-      ...entryPointFlags("http", BEHIND_BALANCER, timeoutSeconds),
-      `--entryPoints.http.proxyProtocol.trustedIPs=${trusted}`,
-      // Also trust the load balancer's `X-Forwarded-For` header. A load balancer created by an older version of this
-      // package sends that header until it is switched to the PROXY protocol.
-      `--entryPoints.http.forwardedHeaders.trustedIPs=${trusted}`,
-      `--entryPoints.http.transport.lifeCycle.requestAcceptGraceTimeout=${DRAIN_SECONDS}s`,
-      "--ping.manualRouting=true",
-    ],
-    ports: [BEHIND_BALANCER],
-    labels: {
-      [INGRESS_LABEL]: "loadBalancer",
-      ...(certificateNames && { [`${INGRESS_LABEL}.names`]: certificateNames.join(" ") }),
-      // The route for the load balancer's health check is defined in labels, like the routes of all other services. The
-      // check therefore passes only after Traefik has loaded the services' routes.
-      "traefik.enable": "true",
-      "traefik.http.routers.ping.rule": `Path(\`${CHECK_PATH}\`)`,
-      "traefik.http.routers.ping.priority": "1000000",
-      "traefik.http.routers.ping.service": "ping@internal",
-      // Traefik requires a port for every Swarm service. No traffic is sent to this one.
-      "traefik.http.services.ping.loadBalancer.server.port": "80",
-    },
-    graceSeconds: DRAIN_SECONDS + LAST_REQUESTS_SECONDS,
-  };
-}
-
-/** Returns Traefik's settings for a cluster without a load balancer, where Traefik obtains the certificates itself. */
-function withoutBalancer(
-  { email, server, serverCertificate, retrySeconds = RETRY_SECONDS }: Direct,
-  timeoutSeconds: number,
-): TraefikSettings {
-  const acme = Object.entries({
-    storage: "/certificates/acme.json",
-    "httpChallenge.entryPoint": "http",
-    email,
-    caServer: server,
-  });
-
+/** Returns the parts of Traefik's service definition that only a proxy that obtains certificates needs. */
+function orderingCertificates({ serverCertificate, retrySeconds = RETRY_SECONDS }: Direct): object {
   // Traefik retries a failed certificate request only when its configuration changes, so this loop triggers retries by
   // regularly rewriting a dummy middleware.
   const retry = `while sleep ${retrySeconds}; do echo "http: {middlewares: {at-$(date +%s): {compress: {}}}}" >/dynamic/retry.yaml; done`;
   return {
-    flags: [
-      "--entryPoints.http.address=:80",
-      "--entryPoints.http.http.redirections.entryPoint.to=https",
-      ...entryPointFlags("https", 443, timeoutSeconds),
-      "--entryPoints.https.http.tls.certResolver=acme",
-      ...acme.flatMap(([key, value]) => (value ? `--certificatesResolvers.acme.acme.${key}=${value}` : [])),
-    ],
-    ports: [80, 443],
-    labels: { [INGRESS_LABEL]: "direct" },
-    graceSeconds: LAST_REQUESTS_SECONDS,
-    service: {
-      entrypoint: ["sh", "-c", `${retry} & exec traefik "$@"`, "sh"],
-      environment: serverCertificate ? { LEGO_CA_CERTIFICATES: "/authority.pem" } : {},
-    },
+    entrypoint: ["sh", "-c", `${retry} & ${START_TRAEFIK}`, "sh"],
+    environment: serverCertificate ? { LEGO_CA_CERTIFICATES: "/authority.pem" } : {},
   };
 }
 
 /** Returns the contents of the proxy's compose file. */
-export function proxyFile({ form, timeoutSeconds, accessLog, images }: ProxySettings): string {
-  const { flags, ports, labels, graceSeconds, service } =
-    "node" in form ? withoutBalancer(form, timeoutSeconds) : behindBalancer(form, timeoutSeconds);
+export function proxyFile(settings: ProxySettings): string {
+  const { form, images } = settings;
+  const { image, flags, ports, labels, graceSeconds } = traefikSettings(settings);
   const authority = "node" in form && form.serverCertificate;
   const constraint =
     "node" in form ? `node.labels.digitalocean-swarm.node == ${form.node}` : "node.role == manager";
@@ -230,8 +95,8 @@ export function proxyFile({ form, timeoutSeconds, accessLog, images }: ProxySett
         deploy,
       },
       traefik: {
-        image: images?.traefik ?? "traefik:v3.7",
-        command: [...FLAGS, ...flags, ...(accessLog ? ["--accessLog=true"] : [])],
+        image,
+        command: flags,
         configs: [
           { source: "middlewares", target: "/dynamic/middlewares.yaml" },
           ...(authority ? ["authority.pem"] : []),
@@ -247,7 +112,7 @@ export function proxyFile({ form, timeoutSeconds, accessLog, images }: ProxySett
           update_config: { delay: `${UPDATE_DELAY_SECONDS}s` },
           rollback_config: { delay: `${UPDATE_DELAY_SECONDS}s` },
         },
-        ...service,
+        ...("node" in form && orderingCertificates(form)),
       },
     },
     configs: {

@@ -21,10 +21,11 @@ import { addressOf, makeBalancer } from "./balancer";
 import { makeCertificate } from "./certificate";
 import { checkNameServers, makeRecords, zoneOf } from "./dns";
 import { recordsInUse, releaseRecords } from "./former-records";
-import { BEHIND_BALANCER, type Form, proxyFile } from "./proxy";
+import { proxyFile } from "./proxy";
 import { resolveIngress } from "./resolve";
 import { checkedSiteOf, type Site } from "./site";
 import { switchOf, switchWarning, untilProxySwitches } from "./switch";
+import { BEHIND_BALANCER, type Form } from "./traefik";
 
 /**
  * Serves a cluster's services over HTTPS. To give a service a host name, add `x-ports: [shop.example.com:8000/https]` to it

@@ -9,7 +9,8 @@ import { lastBalancerAddress, publishedAddresses } from "../last-state/ingress";
 import { respondsOk } from "../network/url-check";
 import { surroundings } from "../surroundings/surroundings";
 import { TTL_SECONDS } from "./dns";
-import { CHECK_PATH, RETRY_SECONDS } from "./proxy";
+import { RETRY_SECONDS } from "./proxy";
+import { CHECK_PATH } from "./traefik";
 
 const PAUSE_MS = 500;
 /** A name that no service has. A service could respond with 200 after the route of the health check is gone. */

@@ -1,0 +1,160 @@
+/** Chooses Traefik's image, flags and middlewares for each form of the ingress. */
+import type * as pulumi from "@pulumi/pulumi";
+
+import { INGRESS_LABEL, INGRESS_NETWORK } from "../network/ingress";
+import type { LetsEncryptOptions, ProxyImages } from "./args";
+
+/** The port on the managers that the load balancer forwards requests to. */
+export const BEHIND_BALANCER = 8480;
+/** The path of the load balancer's health check. */
+export const CHECK_PATH = "/.well-known/ingress-ping";
+/**
+ * How long a proxy keeps serving requests after it is told to stop. It fails its health check during this time, and the
+ * load balancer needs 15 s to notice that.
+ */
+const DRAIN_SECONDS = 25;
+const LAST_REQUESTS_SECONDS = 10;
+/** The file in which Traefik stores its ACME account and its certificates. */
+export const CERTIFICATE_FILE = "/certificates/acme.json";
+
+interface BehindBalancer {
+  /** The IP range that is trusted to report the client's address. */
+  readonly trusted: string;
+  /** The host names that the certificate covers, if they are known. */
+  readonly certificateNames?: readonly string[];
+}
+
+export interface Direct extends pulumi.Unwrap<LetsEncryptOptions> {
+  /** The name of the first manager. */
+  readonly node: string;
+}
+
+/**
+ * The settings for a proxy behind a load balancer, or for one that is exposed directly. `address` is the public IP address.
+ */
+export type Form = (BehindBalancer | Direct) & { readonly address: string };
+
+export interface ProxySettings {
+  readonly form: Form;
+  readonly timeoutSeconds: number;
+  readonly accessLog?: boolean;
+  readonly images?: pulumi.Unwrap<ProxyImages>;
+}
+
+const FLAGS = [
+  "--providers.swarm.endpoint=unix:///questions/filter",
+  "--providers.swarm.exposedByDefault=false",
+  `--providers.swarm.network=${INGRESS_NETWORK}`,
+  // Poll every second, because Traefik must drop a stopping task from its routes before Docker stops the task, which
+  // happens 2 s after the shutdown request.
+  "--providers.swarm.refreshSeconds=1",
+  "--providers.providersThrottleDuration=100ms",
+  "--providers.file.directory=/dynamic",
+  // If a node loses power, connections to its tasks hang. After this timeout, Traefik retries the request on another
+  // task.
+  "--serversTransport.forwardingTimeouts.dialTimeout=2s",
+  "--global.checkNewVersion=false",
+];
+export const MIDDLEWARES = {
+  retry: { retry: { attempts: 3 } },
+  via: {
+    headers: {
+      // Clear `Forwarded`, because a client could forge it: Traefik overwrites only the `X-Forwarded-*` headers. Set
+      // the protocol and port to HTTPS explicitly, because Traefik sees only HTTP behind a load balancer.
+      customRequestHeaders: { Forwarded: "", "X-Forwarded-Proto": "https", "X-Forwarded-Port": "443" },
+      // After a deployment, `pulumi up` requests each URL, and uses this header to confirm that a Traefik route
+      // matched.
+      customResponseHeaders: { Via: "1.1 traefik" },
+    },
+  },
+};
+/** Returns Traefik's flags for the entry point that serves the sites. */
+const entryPointFlags = (entryPoint: string, port: number, timeoutSeconds: number): string[] =>
+  [
+    `address=:${port}`,
+    "asDefault=true",
+    "http.middlewares=via@file,retry@file",
+    `transport.respondingTimeouts.readTimeout=${timeoutSeconds}s`,
+  ].map(flag => `--entryPoints.${entryPoint}.${flag}`);
+
+/** The parts of Traefik's service definition that depend on whether there is a load balancer. */
+interface TraefikSettings {
+  readonly flags: readonly string[];
+  readonly ports: readonly number[];
+  readonly labels: Readonly<Record<string, string>>;
+  readonly graceSeconds: number;
+}
+
+/** Returns Traefik's settings for serving plain HTTP behind a load balancer. */
+function behindBalancer(
+  { trusted, certificateNames }: BehindBalancer,
+  timeoutSeconds: number,
+): TraefikSettings {
+  return {
+    flags: [
+      ...entryPointFlags("http", BEHIND_BALANCER, timeoutSeconds),
+      `--entryPoints.http.proxyProtocol.trustedIPs=${trusted}`,
+      // Also trust the load balancer's `X-Forwarded-For` header. A load balancer created by an older version of this
+      // package sends that header until it is switched to the PROXY protocol.
+      `--entryPoints.http.forwardedHeaders.trustedIPs=${trusted}`,
+      `--entryPoints.http.transport.lifeCycle.requestAcceptGraceTimeout=${DRAIN_SECONDS}s`,
+      "--ping.manualRouting=true",
+    ],
+    ports: [BEHIND_BALANCER],
+    labels: {
+      [INGRESS_LABEL]: "loadBalancer",
+      ...(certificateNames && { [`${INGRESS_LABEL}.names`]: certificateNames.join(" ") }),
+      // The route for the load balancer's health check is defined in labels, like the routes of all other services. The
+      // check therefore passes only after Traefik has loaded the services' routes.
+      "traefik.enable": "true",
+      "traefik.http.routers.ping.rule": `Path(\`${CHECK_PATH}\`)`,
+      "traefik.http.routers.ping.priority": "1000000",
+      "traefik.http.routers.ping.service": "ping@internal",
+      // Traefik requires a port for every Swarm service. No traffic is sent to this one.
+      "traefik.http.services.ping.loadBalancer.server.port": "80",
+    },
+    graceSeconds: DRAIN_SECONDS + LAST_REQUESTS_SECONDS,
+  };
+}
+
+/** Returns Traefik's settings for a cluster without a load balancer, where Traefik obtains the certificates itself. */
+function withoutBalancer({ email, server }: Direct, timeoutSeconds: number): TraefikSettings {
+  const acme = Object.entries({
+    storage: CERTIFICATE_FILE,
+    "httpChallenge.entryPoint": "http",
+    email,
+    caServer: server,
+  });
+
+  return {
+    flags: [
+      "--entryPoints.http.address=:80",
+      "--entryPoints.http.http.redirections.entryPoint.to=https",
+      ...entryPointFlags("https", 443, timeoutSeconds),
+      "--entryPoints.https.http.tls.certResolver=acme",
+      ...acme.flatMap(([key, value]) => (value ? `--certificatesResolvers.acme.acme.${key}=${value}` : [])),
+    ],
+    ports: [80, 443],
+    labels: { [INGRESS_LABEL]: "direct" },
+    graceSeconds: LAST_REQUESTS_SECONDS,
+  };
+}
+
+/** Returns the parts of Traefik's service definition that configure Traefik itself. */
+export function traefikSettings({
+  form,
+  timeoutSeconds,
+  accessLog,
+  images,
+}: ProxySettings): TraefikSettings & { readonly image: string } {
+  const settings =
+    "node" in form ? withoutBalancer(form, timeoutSeconds) : behindBalancer(form, timeoutSeconds);
+  return {
+    ...settings,
+    image: images?.traefik ?? "traefik:v3.7",
+    flags: [...FLAGS, ...settings.flags, ...(accessLog ? ["--accessLog=true"] : [])],
+  };
+}
+
+/** The shell command that replaces the container's shell with Traefik. Its arguments are the flags. */
+export const START_TRAEFIK = 'exec traefik "$@"';
