@@ -13,6 +13,8 @@ const CAPABILITIES = {
   pulumi: ["the Pulumi CLI", succeeds("pulumi version")],
   compose: ["Docker Compose 5 or newer", () => composeCommand() !== undefined],
   history: ["the released commits, which a shallow clone lacks", () => RELEASED.every(hasReleased)],
+  traefik: ["Traefik", succeeds("traefik version")],
+  pebble: ["Pebble, the ACME server for tests", succeeds("command -v pebble")],
   ssh: ["OpenSSH's client", succeeds("ssh -V")],
   openssl: ["the openssl command, with `req -addext`", succeeds("openssl req -help 2>&1 | grep -q addext")],
   restic: ["restic", succeeds("restic version")],

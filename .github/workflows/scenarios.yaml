@@ -20,10 +20,8 @@ jobs:
       - uses: actions/checkout@v6
         with: { fetch-depth: 0 }
       - uses: ./.github/actions/setup
-      - name: Put traefik and docker-buildx on PATH
-        run: |
-          sudo docker cp "$(docker create traefik:v3.7):/usr/local/bin/traefik" /usr/local/bin/
-          sudo ln --symbolic /usr/libexec/docker/cli-plugins/docker-buildx /usr/local/bin/
+      - name: Put docker-buildx on PATH
+        run: sudo ln --symbolic /usr/libexec/docker/cli-plugins/docker-buildx /usr/local/bin/
       - name: Run the shard as root, which the lab needs
         run: sudo --preserve-env env "PATH=$PATH" npm run e2e -- --shard "$SHARD" --labs 3 --no-skips
         env:

@@ -1,8 +1,25 @@
-/** Chooses Traefik's image, flags and middlewares for each form of the ingress. */
+/**
+ * Chooses Traefik's image, flags and middlewares for each form of the ingress.
+ *
+ * A running proxy keeps its image's digest, so each flag here must exist in the oldest Traefik 3.7.
+ *
+ * These defaults of Traefik stay:
+ * - `sanitizePath` removes `//` and `..` from a path. Without it, `/public/../admin` would bypass the login of `/admin`.
+ * - `encodedCharacters` allows `%2F` and the like, which package registries and object stores use in their paths.
+ * - `writeTimeout` and `responseHeaderTimeout` are off, because they would end downloads, streams and long polling.
+ * - `idleTimeout` closes a client's idle connection after 180 s. The load balancer keeps no idle connection to the proxy.
+ * - `maxHeaderBytes` (1 MiB) and `maxConcurrentStreams` (250) are above the limits of common servers.
+ * - `maxIdleConnsPerHost` (200) limits only the connections that are kept for reuse, not the requests.
+ * - TLS needs version 1.2. `sniStrict` is off, so that a deployment can test a route that has no certificate yet.
+ * - HTTP/3 is off, because the firewall opens no UDP port for it.
+ * - The redirect to HTTPS is permanent, and keeps the request's method.
+ * - Only errors are logged, and no usage statistics are sent. The API and the dashboard are off, because they have no login.
+ */
 import type * as pulumi from "@pulumi/pulumi";
 
 import { INGRESS_LABEL, INGRESS_NETWORK } from "../network/ingress";
 import type { LetsEncryptOptions, ProxyImages } from "./args";
+import { FORGED_HEADERS } from "./forwarding-headers";
 
 /** The port on the managers that the load balancer forwards requests to. */
 export const BEHIND_BALANCER = 8480;
@@ -13,7 +30,13 @@ export const CHECK_PATH = "/.well-known/ingress-ping";
  * load balancer needs 15 s to notice that.
  */
 const DRAIN_SECONDS = 25;
+/** Traefik's default for how long a stopping proxy waits for its open requests. It accepts no connection meanwhile. */
 const LAST_REQUESTS_SECONDS = 10;
+/**
+ * The same wait without a load balancer. The next proxy needs the same ports, so all sites are down meanwhile, and a single
+ * open stream uses up the whole wait.
+ */
+const DIRECT_LAST_REQUESTS_SECONDS = 1;
 /** The file in which Traefik stores its ACME account and its certificates. */
 export const CERTIFICATE_FILE = "/certificates/acme.json";
 
@@ -38,6 +61,8 @@ export interface ProxySettings {
   readonly form: Form;
   readonly timeoutSeconds: number;
   readonly accessLog?: boolean;
+  /** The user's flags. */
+  readonly flags?: readonly string[];
   readonly images?: pulumi.Unwrap<ProxyImages>;
 }
 
@@ -53,27 +78,40 @@ const FLAGS = [
   // If a node loses power, connections to its tasks hang. After this timeout, Traefik retries the request on another
   // task.
   "--serversTransport.forwardingTimeouts.dialTimeout=2s",
+  // If a server closes an idle connection just as Traefik reuses it, a POST request gets a 502. So the proxy must close
+  // first. Gunicorn closes after 2 s, and Node.js, Uvicorn and Apache after 5 s.
+  "--serversTransport.forwardingTimeouts.idleConnTimeout=1s",
   "--global.checkNewVersion=false",
 ];
 export const MIDDLEWARES = {
   retry: { retry: { attempts: 3 } },
   via: {
     headers: {
-      // Clear `Forwarded`, because a client could forge it: Traefik overwrites only the `X-Forwarded-*` headers. Set
-      // the protocol and port to HTTPS explicitly, because Traefik sees only HTTP behind a load balancer.
-      customRequestHeaders: { Forwarded: "", "X-Forwarded-Proto": "https", "X-Forwarded-Port": "443" },
+      customRequestHeaders: {
+        // An empty value removes a header.
+        ...Object.fromEntries(FORGED_HEADERS.map(name => [name, ""])),
+        // Traefik sees only HTTP behind a load balancer.
+        "X-Forwarded-Proto": "https",
+        "X-Forwarded-Port": "443",
+      },
       // After a deployment, `pulumi up` requests each URL, and uses this header to confirm that a Traefik route
       // matched.
       customResponseHeaders: { Via: "1.1 traefik" },
     },
   },
 };
+
+/** Returns the names of the proxy's entry points. */
+export const entryPointsOf = (hasBalancer: boolean): string[] => (hasBalancer ? ["http"] : ["http", "https"]);
+
 /** Returns Traefik's flags for the entry point that serves the sites. */
 const entryPointFlags = (entryPoint: string, port: number, timeoutSeconds: number): string[] =>
   [
     `address=:${port}`,
     "asDefault=true",
     "http.middlewares=via@file,retry@file",
+    // Traefik never forwards a `;` in a query. By default it sends `&`, which splits the value. `%3B` keeps the value.
+    "http.encodeQuerySemicolons=true",
     `transport.respondingTimeouts.readTimeout=${timeoutSeconds}s`,
   ].map(flag => `--entryPoints.${entryPoint}.${flag}`);
 
@@ -82,6 +120,7 @@ interface TraefikSettings {
   readonly flags: readonly string[];
   readonly ports: readonly number[];
   readonly labels: Readonly<Record<string, string>>;
+  /** The longest time that Traefik may need to stop. */
   readonly graceSeconds: number;
 }
 
@@ -122,6 +161,8 @@ function withoutBalancer({ email, server }: Direct, timeoutSeconds: number): Tra
   const acme = Object.entries({
     storage: CERTIFICATE_FILE,
     "httpChallenge.entryPoint": "http",
+    // The default, RSA 4096, costs several times as much CPU time for each new connection.
+    keyType: "EC256",
     email,
     caServer: server,
   });
@@ -132,10 +173,14 @@ function withoutBalancer({ email, server }: Direct, timeoutSeconds: number): Tra
       "--entryPoints.http.http.redirections.entryPoint.to=https",
       ...entryPointFlags("https", 443, timeoutSeconds),
       "--entryPoints.https.http.tls.certResolver=acme",
+      ...entryPointsOf(false).map(
+        name => `--entryPoints.${name}.transport.lifeCycle.graceTimeOut=${DIRECT_LAST_REQUESTS_SECONDS}s`,
+      ),
       ...acme.flatMap(([key, value]) => (value ? `--certificatesResolvers.acme.acme.${key}=${value}` : [])),
     ],
     ports: [80, 443],
     labels: { [INGRESS_LABEL]: "direct" },
+    // This leaves room for a user's flag that restores Traefik's default.
     graceSeconds: LAST_REQUESTS_SECONDS,
   };
 }
@@ -145,6 +190,7 @@ export function traefikSettings({
   form,
   timeoutSeconds,
   accessLog,
+  flags = [],
   images,
 }: ProxySettings): TraefikSettings & { readonly image: string } {
   const settings =
@@ -152,7 +198,8 @@ export function traefikSettings({
   return {
     ...settings,
     image: images?.traefik ?? "traefik:v3.7",
-    flags: [...FLAGS, ...settings.flags, ...(accessLog ? ["--accessLog=true"] : [])],
+    // If a flag is repeated, Traefik takes the last value, or joins the values of a list.
+    flags: [...FLAGS, ...settings.flags, ...(accessLog ? ["--accessLog=true"] : []), ...flags],
   };
 }
 

@@ -1,5 +1,5 @@
 name: setup
-description: Installs Node.js, the Pulumi CLI, Docker Compose and the project's packages.
+description: Installs Node.js, the Pulumi CLI, Docker Compose, Traefik, Pebble and the project's packages.
 runs:
   using: composite
   steps:
@@ -11,6 +11,10 @@ runs:
         sudo curl --fail --silent --show-error --location --retry 3 --max-time 300 --output /usr/local/bin/docker-compose \
           "https://github.com/docker/compose/releases/download/v5.5.1/docker-compose-linux-$(uname -m)"
         sudo chmod +x /usr/local/bin/docker-compose
+      shell: bash
+    - run: |
+        sudo docker cp "$(docker create traefik:v3.7):/usr/local/bin/traefik" /usr/local/bin/
+        sudo apt-get update && sudo apt-get install --yes pebble
       shell: bash
     - run: npm ci
       shell: bash
