@@ -65,6 +65,13 @@ export interface SwarmIngressArgs {
   readonly timeoutSeconds?: number;
   /** Whether the proxy logs each request. `digitalocean-swarm logs traefik` shows the log. @default false */
   readonly accessLog?: boolean;
+  /**
+   * Further [flags for Traefik](https://doc.traefik.io/traefik/reference/install-configuration/configuration-options/), such as
+   * `--log.level=INFO`. A flag replaces the proxy's own value, or adds to it if the value is a list. The entry point that
+   * serves the sites is `http` with a load balancer, and `https` without one. A change restarts the proxy, and is rolled back
+   * if the proxy does not start. Flags are not secret. @default []
+   */
+  readonly flags?: string[];
   /** The container images of the proxy. @default {} */
   readonly images?: ProxyImages;
   /** Credentials for the registries of the proxy's images. @default the SSH user's `docker login` on the manager */
@@ -128,6 +135,7 @@ export const INGRESS = {
   } satisfies Keys<LetsEncryptOptions>),
   timeoutSeconds: plain(number),
   accessLog: plain(boolean),
+  flags: plain(list({ ...plain(string), normalize: written => written.trim() })),
   images: keys(all(string, "traefik", "haproxy") satisfies Keys<ProxyImages>),
   registries: STACK.registries,
   ...all(string, "dockerConfig", "redeploy"),

@@ -4,6 +4,7 @@ import { isHostName } from "../network/ingress";
 import { Dns, type SwarmIngressArgs } from "./args";
 import { certificateNames } from "./certificate";
 import type { WantedRecords } from "./dns";
+import { entryPointsOf } from "./traefik";
 
 /** The lowest and highest value that DigitalOcean accepts for a load balancer's `http_idle_timeout_seconds`. */
 const SHORTEST_TIMEOUT = 30;
@@ -11,6 +12,9 @@ const LONGEST_TIMEOUT = 600;
 const DAY = 86_400;
 /** The maximum number of names in one certificate: https://letsencrypt.org/docs/rate-limits/ */
 const MAX_NAMES = 100;
+/** The flags that would take away the proxy's middlewares, or hide its certificates from the manager's scripts. */
+const RESERVED_FLAG =
+  /^--(configfile|providers\.file(\.(directory|filename|watch))?|certificatesresolvers\.acme\.acme\.storage)(=|$)/i;
 
 export interface IngressSettings {
   readonly hasBalancer: boolean;
@@ -30,6 +34,7 @@ export function resolveIngress(args: SwarmIngressArgs, reader: Reader): IngressS
       reader.addError(`records[${i}]`, `"${record}" must be \`@\`, \`*\` or a subdomain such as \`shop\``);
   });
   checkCertificate(args, reader);
+  checkFlags(args, reader);
 
   integer(
     timeoutSeconds,
@@ -107,4 +112,36 @@ function checkCertificate(args: SwarmIngressArgs, reader: Reader): void {
   if (loadBalancer && letsEncrypt)
     reader.addError("letsEncrypt", "applies only with `loadBalancer: false`: remove `letsEncrypt`");
   integer(letsEncrypt?.retrySeconds, [10, DAY], reader.at("letsEncrypt.retrySeconds"));
+}
+
+/**
+ * Refuses the mistakes in `flags` with which Traefik would still start. Only Traefik knows its options, so any other mistake
+ * stops the new proxy, and the deployment is rolled back.
+ */
+function checkFlags({ flags = [], loadBalancer = true }: SwarmIngressArgs, reader: Reader): void {
+  const addedEntryPoints = flags.flatMap(flag => /^--entrypoints\.([^.=]+)\.address=/i.exec(flag)?.[1] ?? []);
+  const entryPoints = [...entryPointsOf(loadBalancer), ...addedEntryPoints.map(name => name.toLowerCase())];
+
+  flags.forEach((flag, i) => {
+    // Traefik ignores all flags after a word without dashes, and reads a second flag in one entry as part of the value.
+    if (!/^--[^\s=]+(=|$)/.test(flag) || /\s--[a-z]/i.test(flag)) {
+      const reason = `"${flag}" must be one flag of the form \`--name=value\`, such as \`--log.level=INFO\``;
+      reader.addError(`flags[${i}]`, reason);
+      return;
+    }
+
+    if (RESERVED_FLAG.test(flag))
+      reader.addError(
+        `flags[${i}]`,
+        `the ingress needs Traefik's files where they are, for its middlewares and certificates; remove "${flag}"`,
+      );
+
+    // Traefik would open an unknown entry point on a random port.
+    const entryPoint = /^--entrypoints\.([^.=]+)/i.exec(flag)?.[1];
+    if (entryPoint && !entryPoints.includes(entryPoint.toLowerCase()))
+      reader.addError(
+        `flags[${i}]`,
+        `the proxy has no entry point "${entryPoint}". ${loadBalancer ? "With a load balancer, write `http`" : "Without a load balancer, write `https`"}, the entry point that serves the sites`,
+      );
+  });
 }

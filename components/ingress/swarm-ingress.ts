@@ -227,10 +227,10 @@ export class SwarmIngress extends pulumi.ComponentResource {
     site: Site,
     form: pulumi.Output<Form>,
   ): SwarmStack {
-    const { cluster, images, accessLog, timeoutSeconds, registries, dockerConfig } = args;
+    const { cluster, images, accessLog, flags, timeoutSeconds, registries, dockerConfig } = args;
     const isNameKept = args.name === undefined ? refuseRenamedProxy(name) : undefined;
     const compose = pulumi
-      .all([{ form, images, accessLog, timeoutSeconds }, isNameKept])
+      .all([{ form, images, accessLog, flags, timeoutSeconds }, isNameKept])
       .apply(([settings]) => proxyFile(settings));
     const redeploy = pulumi
       .all([site.maintenance, args.redeploy ?? ""])

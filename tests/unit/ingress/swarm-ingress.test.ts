@@ -59,6 +59,21 @@ test("one timeout is that of the load balancer and of the proxy", async () => {
   expect(JSON.stringify(stdinOf(world, "ingress"))).toContain("readTimeout=120s");
 });
 
+test.each([true, false])("the user's flags come last, as text (load balancer: %s)", async loadBalancer => {
+  const flags = [
+    "--accessLog.fields.names.$HOME=drop",
+    "--providers.swarm.constraints=Label(`a`, `b c`)",
+    "--entrypoints.Metrics.address=:8082",
+    "--entryPoints.metrics.reusePort",
+  ];
+  const world = await withIngress({ loadBalancer, accessLog: true, flags: flags.map(flag => ` ${flag}\n`) });
+  const { compose } = stdinOf(world, "ingress") as {
+    compose: { services: { traefik: { command: string[] } } };
+  };
+  expect(compose.services.traefik.command.slice(-flags.length)).toEqual(flags);
+  expect(world.warnings).toEqual([]);
+});
+
 test("a URL is refused in the preview if the ingress cannot serve it", async () => {
   await startRecording();
   const cluster = new SwarmCluster("demo", CLUSTER);
@@ -138,6 +153,14 @@ test.each<[Partial<SwarmIngressArgs>, RegExp]>([
   [{ domain: undefined }, /domain: is missing/],
   [{ domains: ["*.example.net"] }, /domains\[0\]: .* is not a domain name/],
   [{ timeoutSeconds: 601 }, /timeoutSeconds: .*600/],
+  [{ flags: ["log.level=INFO"] }, /flags\[0\]: .* must be one flag/],
+  [{ flags: ["--ping", "--log.level INFO"] }, /flags\[1\]: .* must be one flag/],
+  [{ flags: ["--log.level=INFO --ping"] }, /flags\[0\]: .* must be one flag/],
+  [{ flags: ["\u2014log.level=INFO"] }, /flags\[0\]: .* must be one flag/],
+  [{ flags: ["--entryPoints.https.http3"] }, /flags\[0\]: .* no entry point "https". With .* `http`/],
+  [{ flags: ["--entrypoints.websecure.http3"], loadBalancer: false }, /"websecure". Without .* `https`/],
+  [{ flags: ["--providers.file.watch=false"] }, /flags\[0\]: the ingress needs Traefik's files/],
+  [{ flags: ["--certificatesResolvers.acme.acme.storage=/a"] }, /flags\[0\]: the ingress needs/],
   [{ dns: "elsewhere" }, /certificate: is missing/],
   [{ loadBalancer: false, certificate: "mine" }, /certificate: applies only with a load balancer/],
   [{ letsEncrypt: { email: "a@example.org" } }, /letsEncrypt: applies only with `loadBalancer: false`/],
