@@ -7,6 +7,7 @@ import { type OutgoingHttpHeaders, request as plainRequest } from "node:http";
 import { request } from "node:https";
 import { checkServerIdentity, TLSSocket } from "node:tls";
 
+import { certificateAdvice } from "./certificate-advice";
 import { lookUp } from "./name-lookup";
 import { urlAt } from "./ports";
 import {
@@ -44,6 +45,8 @@ export interface Route {
   readonly needsPage?: boolean;
   /** Whether the deployment has found it failing, and has accepted that, as it was already failing before. */
   readonly mayFail?: boolean;
+  /** The form of the ingress, if it is known. It decides the advice for a certificate. */
+  readonly hasBalancer?: boolean;
 }
 
 /** A published port of a cluster without an ingress. */
@@ -128,7 +131,7 @@ export async function checkUrl(
     problems: [
       ...responseProblems(route, result),
       ...recordProblems,
-      ...certificateProblems(hostname, result, now),
+      ...certificateProblems(hostname, result, now, route.hasBalancer),
     ],
   };
 }
@@ -363,18 +366,21 @@ async function dnsProblems(host: string, address: string): Promise<UrlProblem[]>
 }
 
 /** Returns a problem if the server's certificate is for another host, expires soon, or is not trusted. */
-function certificateProblems(host: string, result: HttpResult, now: Date): UrlProblem[] {
+function certificateProblems(
+  host: string,
+  result: HttpResult,
+  now: Date,
+  hasBalancer?: boolean,
+): UrlProblem[] {
   const { expires, isForHost, distrust } = result;
   if (!isForHost) {
-    const todo =
-      "Without a load balancer, the proxy obtains a certificate once the hostname points to the proxy. If the DNS record is already correct, `digitalocean-swarm logs traefik` shows why the proxy got no certificate. With a load balancer, add the domain to the `domains` of the ingress, or to your own certificate";
+    const todo = certificateAdvice("missing", hasBalancer);
     return [{ kind: "trust", what: `${host} has no certificate yet`, todo }];
   }
 
   if (expires.getTime() - now.getTime() < MIN_VALID_DAYS * DAY_MS) {
     const what = `the certificate of ${host} ${expires < now ? "has expired" : "expires"} on ${expires.toISOString().slice(0, 10)}`;
-    const todo =
-      "If you uploaded the certificate, renew it. Otherwise its automatic renewal is failing: check the domain's records and name servers, and run `pulumi up`";
+    const todo = certificateAdvice("expiring", hasBalancer);
     return [{ kind: "expiry", what, todo }];
   }
 

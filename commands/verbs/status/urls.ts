@@ -1,5 +1,5 @@
 /** Sends a test request from this machine to each URL that a stack publishes. */
-import { ADDRESS_LABEL } from "../../../components/network/ingress";
+import { ADDRESS_LABEL, INGRESS_LABEL } from "../../../components/network/ingress";
 import { hasUrl, urlAt } from "../../../components/network/ports";
 import { checkPort, checkUrl, unreported, type UrlStatus } from "../../../components/network/url-check";
 import { eachOf } from "../../common/process";
@@ -22,6 +22,8 @@ export async function checkUrls(
   { services, routes, ports = [], releases = [], assets = [] }: SwarmView,
 ): Promise<UrlStatus[]> {
   const address = services.map(({ Spec }) => Spec.Labels?.[ADDRESS_LABEL]).find(Boolean);
+  const form = services.map(({ Spec }) => Spec.Labels?.[INGRESS_LABEL]).find(Boolean);
+  const hasBalancer = form === undefined ? undefined : form !== "direct";
   // For each URL that has served a page before: whether 400, 403 or 404 is now an error, or only a warning.
   const pages = new Map(releases.flatMap(release => Object.entries(release.pages ?? {})));
   const sorted = routes.toSorted((first, second) => first.url.localeCompare(second.url));
@@ -35,7 +37,7 @@ export async function checkUrls(
 
   return [
     ...(await eachOf(sorted, AT_A_TIME, route =>
-      checkUrl({ ...route, needsPage: pages.get(route.url) }, address, new Date(), REQUESTS),
+      checkUrl({ ...route, hasBalancer, needsPage: pages.get(route.url) }, address, new Date(), REQUESTS),
     )),
     ...portResults.flat(),
   ].map(page => withAssetProblem(page, assets));

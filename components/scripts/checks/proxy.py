@@ -1,7 +1,9 @@
 """Tests URLs by sending requests to the Traefik proxy.
 components/network/url-check.ts tests the same URLs from outside the cluster."""
 
+import calendar
 import http.client
+import re
 import socket
 import ssl
 from collections.abc import Mapping, Sequence
@@ -18,6 +20,9 @@ from shared.service_labels import INGRESS_LABEL
 
 AT_A_TIME = 8
 PROXY_ERROR = "The response seems to come from the proxy itself"
+# The validity of a certificate in DER: two values of the type UTCTime. Python decodes only a certificate that
+# it trusts. An end after 2049 has another type.
+VALIDITY = re.compile(rb"\x30\x1e\x17\x0d\d{12}Z\x17\x0d(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)Z")
 
 
 class RouteProblem(Enum):
@@ -142,6 +147,15 @@ class Proxy:
         return der if der and b"TRAEFIK DEFAULT CERT" not in der else b""
 
 
+def expiry_of(certificate: bytes) -> Optional[float]:
+    """Returns when a certificate in DER expires, or None if that is after 2049."""
+    validity = VALIDITY.search(certificate)
+    if not validity:
+        return None
+    year, *rest = map(int, validity.groups())
+    return calendar.timegm((2000 + year, *rest))
+
+
 @cache
 def unverified_tls() -> ssl.SSLContext:
     """Returns a TLS context that accepts any certificate. Traefik may still serve its default certificate,
@@ -156,5 +170,5 @@ def addresses_of(host: str) -> list[str]:
     """Returns the IPv4 addresses of a host name, or an empty list if the name does not resolve."""
     try:
         return socket.gethostbyname_ex(host)[2]
-    except OSError:
+    except (OSError, UnicodeError):
         return []

@@ -1,16 +1,23 @@
 """Requests the URLs of all stacks from this manager. `status` requests them from the user's machine."""
 
 import http.client
-import re
+import time
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from typing import Optional
 
-from checks.proxy import PROXY_ERROR, Proxy, RouteProblem, addresses_of, is_proxy_error, unverified_tls
+from checks.proxy import (
+    PROXY_ERROR,
+    Proxy,
+    RouteProblem,
+    addresses_of,
+    expiry_of,
+    is_proxy_error,
+    unverified_tls,
+)
 from checks.violation import Rule, Violation, logs_or_restart
 from checks.visit import MORE_SAMPLES, REQUEST_SECONDS, SAMPLES, SHORT_SECONDS, Visitor, samples
-from client.parse import parse_time
 from model.health import task_counts
 from model.ports import PortRoute, port_routes
 from model.service import Lifecycle, Service
@@ -19,9 +26,6 @@ from model.traefik import Route, routes_of
 
 # As in components/network/url-check.ts.
 RENEWED_DAYS = 14
-# The validity of a certificate in DER: two values of the type UTCTime. Python decodes only a certificate that
-# it trusts. An end after 2049 has another type.
-VALIDITY = re.compile(rb"\x30\x1e\x17\x0d\d{12}Z\x17\x0d(\d\d)(\d\d)(\d\d)\d{6}Z")
 
 
 def serving(swarm: Swarm) -> list[Service]:
@@ -175,16 +179,35 @@ def certificate_problems(proxy: Proxy, host: str, now: float, responds: bool) ->
     certificate = proxy.certificate(host)
     if responds and not certificate and proxy.address in addresses_of(host):
         what = f"{host} has no certificate, so browsers refuse to connect"
-        yield Violation(
-            Rule.CERTIFICATE, host, what, f"`digitalocean-swarm logs {proxy.spec.name}` shows why"
-        )
+        yield Violation(Rule.CERTIFICATE, host, what, advice_if_missing(proxy))
 
-    # The pattern captures the two-digit year, the month and the day on which the certificate expires.
-    if validity := VALIDITY.search(certificate):
-        end = f"20{b'-'.join(validity.groups()).decode()}"
-        if parse_time(f"{end}T00:00:00") - now < RENEWED_DAYS * 86400:
-            fix = (
-                "If you uploaded the certificate, renew it. Otherwise check the domain's DNS records, and"
-                " run `pulumi up`"
-            )
-            yield Violation(Rule.CERTIFICATE, host, f"the certificate of {host} expires on {end}", fix)
+    expiry = expiry_of(certificate)
+    if expiry and expiry - now < RENEWED_DAYS * 86400:
+        day = time.strftime("%Y-%m-%d", time.gmtime(expiry))
+        what = f"the certificate of {host} {'has expired' if expiry < now else 'expires'} on {day}"
+        yield Violation(Rule.CERTIFICATE, host, what, advice_if_expiring(proxy))
+
+
+# components/network/certificate-advice.ts gives the same advice.
+def advice_if_missing(proxy: Proxy) -> str:
+    if proxy.is_direct:
+        return (
+            f"`digitalocean-swarm logs {proxy.spec.name}` shows why the proxy's order has failed. Fix the"
+            " cause, and run `pulumi up`, which orders the certificate again"
+        )
+    return "Add the name to the `domains` of the ingress, or to your own `certificate`, and run `pulumi up`"
+
+
+def advice_if_expiring(proxy: Proxy) -> str:
+    name = proxy.spec.name
+    if proxy.is_direct:
+        return (
+            f"`digitalocean-swarm logs {name}` shows why the proxy's renewal has failed. Fix the cause, such"
+            f" as a wrong DNS record. Then `digitalocean-swarm restart {name}` renews the certificate at"
+            " once, and interrupts the sites for a few seconds"
+        )
+    return (
+        "If you uploaded the certificate, upload a new one, and set its name as the `certificate` of the"
+        " ingress. Otherwise DigitalOcean's renewal is failing: check that the domain has DigitalOcean's name"
+        " servers. Then run `pulumi up`"
+    )

@@ -71,3 +71,22 @@ def test_a_day_of_random_failures_does_not_flap(share, changes):
         heard.append(bool(alerted(problems)))
     assert sum(before != after for before, after in zip(heard, heard[1:])) == changes
     assert heard[5] == bool(changes)
+
+
+@pytest.mark.parametrize(
+    ("form", "certificate", "advice"),
+    [
+        ("direct", b"", "logs traefik"),
+        ("direct", b"\x30\x1e\x17\x0d200101000000Z\x17\x0d200401000000Z", "restart traefik"),
+        ("loadBalancer", b"", "`domains`"),
+        ("loadBalancer", b"\x30\x1e\x17\x0d200101000000Z\x17\x0d200401000000Z", "upload a new one"),
+    ],
+)
+def test_the_advice_for_a_certificate_fits_the_ingress(monkeypatch, form, certificate, advice):
+    proxy = Proxy(ServiceSpec({"Name": "traefik", "Labels": {"digitalocean-swarm.ingress": form}}))
+    monkeypatch.setattr(Proxy, "certificate", lambda *_: certificate)
+    monkeypatch.setattr(urls, "addresses_of", lambda _: [proxy.address])
+    (violation,) = urls.certificate_problems(proxy, "shop.example.org", 1_800_000_000, responds=True)
+    assert advice in violation.fix
+    assert ("traefik" in violation.fix) == (form == "direct")
+    assert violation.what.endswith("has expired on 2020-04-01" if certificate else "refuse to connect")

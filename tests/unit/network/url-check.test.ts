@@ -108,6 +108,26 @@ test("a certificate must be trusted, for the name, and renewed in time", async (
   expect(await problems("expiry", ROUTE, inDays(70))).toMatch(/has expired/);
 });
 
+test.each([
+  [false, /logs traefik/, /restart traefik/, /`domains`|upload/],
+  [true, /`domains`/, /upload a new one/, /traefik/],
+])(
+  "the advice for a certificate fits the ingress (load balancer: %s)",
+  async (hasBalancer, missing, expiring, unfit) => {
+    const adviceFor = async (url: string) => {
+      const status = await checkUrl(
+        { ...ROUTE, url, hasBalancer },
+        address(),
+        new Date(Date.now() + 70 * DAY_MS),
+      );
+      return status.problems.map(({ todo }) => todo).join();
+    };
+    const advice = [await adviceFor("https://example.net"), await adviceFor(ROUTE.url)];
+    expect(advice).toEqual([expect.stringMatching(missing), expect.stringMatching(expiring)]);
+    expect(advice.join()).not.toMatch(unfit);
+  },
+);
+
 test("status lists a URL, and fails only for what nobody can have meant", async () => {
   const wrong = async (url: string) =>
     urlProblems([await checkUrl({ ...ROUTE, url }, address())]).filter(({ mayBeMeant }) => !mayBeMeant);
