@@ -3,13 +3,11 @@
  *
  * Proxies never share certificates. Either the load balancer holds the certificates, or there is a single proxy.
  */
-import { ADDRESS_LABEL, INGRESS_NETWORK } from "../network/ingress";
-import { type Direct, MIDDLEWARES, type ProxySettings, START_TRAEFIK, traefikSettings } from "./traefik";
+import { ADDRESS_LABEL, CERTIFICATE_VOLUME, INGRESS_NETWORK, RETRY_LABEL } from "../network/ingress";
+import { MIDDLEWARES, type ProxySettings, traefikSettings } from "./traefik";
 
 /** The pause between updating one proxy and the next. It lets the load balancer start using the updated proxy first. */
 const UPDATE_DELAY_SECONDS = 10;
-/** The default of `letsEncrypt.retrySeconds`. */
-export const RETRY_SECONDS = 720;
 
 /**
  * A Docker API filter that selects the services with Traefik's label. Percent signs are doubled to escape them in
@@ -59,26 +57,18 @@ listen engine
   server engine /var/run/docker.sock
 `;
 
-/** Returns the parts of Traefik's service definition that only a proxy that obtains certificates needs. */
-function orderingCertificates({ serverCertificate, retrySeconds = RETRY_SECONDS }: Direct): object {
-  // Traefik retries a failed certificate request only when its configuration changes, so this loop triggers retries by
-  // regularly rewriting a dummy middleware.
-  const retry = `while sleep ${retrySeconds}; do echo "http: {middlewares: {at-$(date +%s): {compress: {}}}}" >/dynamic/retry.yaml; done`;
-  return {
-    entrypoint: ["sh", "-c", `${retry} & ${START_TRAEFIK}`, "sh"],
-    environment: serverCertificate ? { LEGO_CA_CERTIFICATES: "/authority.pem" } : {},
-  };
-}
-
 /** Returns the contents of the proxy's compose file. */
 export function proxyFile(settings: ProxySettings): string {
   const { form, images } = settings;
   const { image, flags, ports, labels, graceSeconds } = traefikSettings(settings);
   const authority = "node" in form && form.serverCertificate;
+  // The first manager's timer reads this label, and has the default: see scripts/certificates.
+  const retryLabel = "node" in form && form.retrySeconds && { [RETRY_LABEL]: String(form.retrySeconds) };
   const constraint =
     "node" in form ? `node.labels.digitalocean-swarm.node == ${form.node}` : "node.role == manager";
 
-  // The data-loss check counts the proxy as an agent, so its volumes never block the removal of a node.
+  // The data-loss check counts the proxy as an agent, so its volumes never block the removal of a node. The first manager's
+  // successor gets the certificates from swarm/membership/certificates.ts.
   const deploy = { mode: "global", placement: { constraints: [constraint] } };
   const stop_grace_period = `${graceSeconds + 5}s`;
   const file = {
@@ -101,18 +91,21 @@ export function proxyFile(settings: ProxySettings): string {
           { source: "middlewares", target: "/dynamic/middlewares.yaml" },
           ...(authority ? ["authority.pem"] : []),
         ],
-        volumes: ["questions:/questions:ro", ...("node" in form ? ["certificates:/certificates"] : [])],
+        volumes: [
+          "questions:/questions:ro",
+          ...("node" in form ? [`${CERTIFICATE_VOLUME}:/certificates`] : []),
+        ],
         // Publish in host mode, because the routing mesh would hide the client's address.
         ports: ports.map(port => ({ target: port, published: port, mode: "host" })),
         networks: ["web"],
         stop_grace_period,
         deploy: {
           ...deploy,
-          labels: { ...labels, [ADDRESS_LABEL]: form.address },
+          labels: { ...labels, ...retryLabel, [ADDRESS_LABEL]: form.address },
           update_config: { delay: `${UPDATE_DELAY_SECONDS}s` },
           rollback_config: { delay: `${UPDATE_DELAY_SECONDS}s` },
         },
-        ...("node" in form && orderingCertificates(form)),
+        ...(authority && { environment: { LEGO_CA_CERTIFICATES: "/authority.pem" } }),
       },
     },
     configs: {
@@ -121,7 +114,7 @@ export function proxyFile(settings: ProxySettings): string {
       ...(authority && { "authority.pem": { content: authority } }),
     },
     networks: { web: { name: INGRESS_NETWORK }, filter: { internal: true } },
-    volumes: { questions: {}, certificates: {} },
+    volumes: { questions: {}, [CERTIFICATE_VOLUME]: {} },
   };
   return JSON.stringify(file).replaceAll("$", "$$$$");
 }

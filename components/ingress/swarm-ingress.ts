@@ -21,6 +21,7 @@ import { addressOf, makeBalancer } from "./balancer";
 import { makeCertificate } from "./certificate";
 import { checkNameServers, makeRecords, zoneOf } from "./dns";
 import { recordsInUse, releaseRecords } from "./former-records";
+import { retryIfMoved } from "./moved-names";
 import { proxyFile } from "./proxy";
 import { resolveIngress } from "./resolve";
 import { checkedSiteOf, type Site } from "./site";
@@ -104,7 +105,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
     const recordDependencies = switchOf(name, hasDns, site.controlAddress, balancerAddress).then(
       async change => {
         if (!change || (balancer && (await wasSkipped(balancer)))) return [];
-        void log.warn(switchWarning(change, hasDns, parsedArgs.letsEncrypt?.retrySeconds), this);
+        void log.warn(switchWarning(change, hasDns), this);
         const deployment = {
           ready: Promise.all([known(args.cluster), firewallCreated]),
           ended: proxyDeployed,
@@ -152,11 +153,11 @@ export class SwarmIngress extends pulumi.ComponentResource {
     onProxyDeployed(known(proxy.services).then(() => proxy));
 
     // Resolve `access` once the proxy, the firewall and the DNS records exist.
+    const ids = [firewall, ...records].map(({ id }) => id);
+    const destination = { cluster: args.cluster, address: wantedAddress, ids };
     const resourcesCreated = Promise.all(
-      [proxy.services, firewall.id, formerRecordsKept, ...records.map(({ id }) => id)].map(output =>
-        known<unknown>(output),
-      ),
-    );
+      [proxy.services, formerRecordsKept, ...ids].map(output => known<unknown>(output)),
+    ).then(() => (balancer ? undefined : retryIfMoved(name, destination, this)));
     this.access = pulumi
       .secret(pulumi.all([args.cluster, resourcesCreated]))
       .apply(([access]) => access as AccessOutput);

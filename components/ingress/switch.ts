@@ -9,7 +9,6 @@ import { lastBalancerAddress, publishedAddresses } from "../last-state/ingress";
 import { respondsOk } from "../network/url-check";
 import { surroundings } from "../surroundings/surroundings";
 import { TTL_SECONDS } from "./dns";
-import { RETRY_SECONDS } from "./proxy";
 import { CHECK_PATH } from "./traefik";
 
 const PAUSE_MS = 500;
@@ -40,13 +39,13 @@ export async function switchOf(
 }
 
 /** Returns the warning that says how long a switch interrupts the sites. The seconds are rounded from docs/benchmarks.md. */
-export function switchWarning({ turnsOn }: Switch, hasDns: boolean, retrySeconds = RETRY_SECONDS): string {
+export function switchWarning({ turnsOn }: Switch, hasDns: boolean): string {
   const duration = hasDns
     ? `for about ${turnsOn ? 10 : 30} s. The sites' address changes, so visitors whose DNS cache has the old address are cut off for up to ${TTL_SECONDS / 60} minutes more`
     : "until you point their A records to the new address, which `pulumi up` prints, and DNS caches have dropped the old address. Lower the records' TTL beforehand";
   const certificate = turnsOn
     ? "The old address keeps working until all managers have joined and the load balancer is ready with its new certificate"
-    : `The proxy also needs a new certificate for each host name. If Let's Encrypt still finds the old address, browsers show a certificate error until the next attempt, ${retrySeconds} s later`;
+    : "The proxy also needs a new certificate for each host name, and browsers show a certificate error until the name points to the proxy and the certificate is issued";
   return `turning the load balancer ${turnsOn ? "on" : "off"} interrupts the sites ${duration}. ${certificate}`;
 }
 

@@ -202,6 +202,3 @@ export function traefikSettings({
     flags: [...FLAGS, ...settings.flags, ...(accessLog ? ["--accessLog=true"] : []), ...flags],
   };
 }
-
-/** The shell command that replaces the container's shell with Traefik. Its arguments are the flags. */
-export const START_TRAEFIK = 'exec traefik "$@"';

@@ -54,6 +54,30 @@ export async function lastServed(ingress: string): Promise<{ login?: LastLogin; 
   return { login, urls };
 }
 
+/** Returns the name of the proxy's stack and the form of the ingress, if the cluster with this login had an ingress. */
+export async function lastProxyOn({
+  hostKey,
+}: LastLogin): Promise<{ stack: string; hasBalancer: boolean } | undefined> {
+  const state = await lastState();
+  // The proxy's stack has the name of its ingress.
+  const ingresses = state.byName("SwarmIngress");
+  const proxy = stacksIn(state).find(
+    stack => ingresses.has(stack.namePrefix) && stack.hostKey?.trim() === hostKey?.trim(),
+  );
+  return proxy && { stack: proxy.name, hasBalancer: state.byName("LoadBalancer").has(proxy.namePrefix) };
+}
+
+/** Returns whether an ingress had another address after the last update, or lacked a resource with one of these IDs. */
+export async function namesHaveMoved(
+  ingress: string,
+  address: string,
+  ids: readonly string[],
+): Promise<boolean> {
+  const state = await lastStateOf("ingress", ingress);
+  const last = state.byName<{ address: string }>("SwarmIngress").get(ingress);
+  return last !== undefined && (last.address !== address || !ids.every(id => state.hasId(id)));
+}
+
 /** The outputs of a certificate. */
 export interface LastCertificate {
   readonly name: string;

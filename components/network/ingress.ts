@@ -12,6 +12,10 @@ export const INGRESS_NETWORK = "zz-ingress";
 export const INGRESS_LABEL = "digitalocean-swarm.ingress";
 /** Label on the proxy's service that contains the public address of the ingress. */
 export const ADDRESS_LABEL = `${INGRESS_LABEL}.address`;
+/** Label on the service of a proxy without a load balancer that contains `letsEncrypt.retrySeconds`. */
+export const RETRY_LABEL = `${INGRESS_LABEL}.retry-seconds`;
+/** The volume in the proxy's stack that has its certificates. */
+export const CERTIFICATE_VOLUME = "certificates";
 /** The service label that contains the service's URLs, without the scheme and separated by spaces. */
 export const ROUTES_LABEL = "digitalocean-swarm.routes";
 /** The label of the service that answers with 503 for the routes of services without a running task. */

@@ -1,6 +1,7 @@
-"""Runs on every manager each minute, lists its data on its disk, and starts the services that a killed
-`volumes` command has left stopped. The leader marks abandoned copies, starts the jobs that are due, updates
-the routes that respond with 503, records which services listen, and reports to `alerts.url`."""
+"""Runs on every manager each minute. It lists its data on its disk, starts the services that a killed
+`volumes` command has left stopped, and retries the certificates of its proxy. The leader marks abandoned
+copies, starts the jobs that are due, updates the routes that respond with 503, records which services listen,
+and reports to `alerts.url`."""
 
 import json
 import sys
@@ -50,8 +51,7 @@ def start_stopped_services(node: str, entry: Json) -> None:
 
 def main(node: str) -> None:
     """Runs a manager's periodic work. Every manager reserves emergency disk space, removes leftover temporary
-    services, and lists its volumes on its disk. The leader also starts due jobs, updates the proxy's 503
-    routes, records which services listen on ports, and reports to the alerts URL.
+    services, lists its volumes on its disk, and retries the certificates of its proxy.
 
     node: this manager's name.
     """
@@ -82,9 +82,29 @@ def main(node: str) -> None:
     except EngineError as error:
         # Jobs and alerts must go on.
         say(node, f"warning: could not update the lists of data: {error}")
-    if not entry["ManagerStatus"].get("Leader"):
-        return
 
+    try:
+        if entry["ManagerStatus"].get("Leader"):
+            lead(node)
+    finally:
+        # This comes last, because it may wait for name servers, or for a restart of the proxy.
+        retry_due_certificates(node)
+
+
+def retry_due_certificates(node: str) -> None:
+    for service in services_with_label(INGRESS_LABEL):
+        from certificates.retry import FAILURES, local_proxy, retry_certificates
+
+        try:
+            if proxy := local_proxy(service):
+                retry_certificates(node, proxy, is_deployment=False)
+        except FAILURES as error:
+            say(node, f"warning: could not retry the proxy's certificates: {error}")
+
+
+def lead(node: str) -> None:
+    """Starts due jobs, updates the proxy's 503 routes, records which services listen on ports, and reports to
+    the alerts URL."""
     fetched_problems = None
     # Most runs have nothing to do, and the imports would take most of their time.
     try:

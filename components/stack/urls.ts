@@ -13,9 +13,11 @@ import {
   type PortRoute,
   type Route,
   unreported,
+  type UrlProblem,
   type UrlStatus,
 } from "../network/url-check";
 import { surroundings } from "../surroundings/surroundings";
+import { retryCertificates } from "./certificate-retry";
 import type { Compose } from "./compose/compose";
 import { treeOf } from "./compose/tree";
 import type { StackContext } from "./context";
@@ -29,6 +31,8 @@ import { ingressOf } from "./program-ingress";
 const RETRY_TIMEOUT_MS = 90_000;
 /** How long a program may take to listen on a published port. It only causes a warning. */
 const PORT_TIMEOUT_MS = 10_000;
+/** How long an order or a renewal may take. It only causes a warning. */
+const CERTIFICATE_TIMEOUT_MS = 30_000;
 const PAUSE_MS = 1000;
 
 /** Several stacks may serve paths of one host. */
@@ -96,11 +100,14 @@ export async function checkUrls(context: StackContext, deployed: Deployed): Prom
   const required = new Set(
     printed.routes.filter(route => deployed.isNew && !route.mayFail).map(({ url }) => url),
   );
-  const statuses = await Promise.all(
-    printed.routes.map(route =>
-      waitForResponse(route, address, required.has(route.url) ? deadline : 0, parent),
-    ),
+  const routes = printed.routes.map(route => ({ ...route, hasBalancer: ingress?.hasBalancer }));
+  const checks = await Promise.all(
+    routes.map(async route => ({
+      route,
+      status: await waitForResponse(route, address, required.has(route.url) ? deadline : 0, parent),
+    })),
   );
+  const statuses = await afterCertificateRetry(context, checks, address);
 
   if (!ingress && statuses.length === 0) statuses.push(...(await checkPorts(context, deployed)));
   logMessage(parent, { kind: "checked-stack", text: context.name });
@@ -116,6 +123,46 @@ export async function checkUrls(context: StackContext, deployed: Deployed): Prom
     throw new UserError(
       `${errorPrefix} is deployed and healthy, but visitors cannot reach it:${errors.map(error => `\n  - ${error}`).join("")}`,
     );
+}
+
+const hasProblem = ({ problems }: UrlStatus, kind: UrlProblem["kind"]): boolean =>
+  problems.some(problem => problem.kind === kind);
+
+const lacksCertificate = (status: UrlStatus): boolean =>
+  status.status !== undefined && status.certificateExpires === undefined;
+
+const needsCertificate = (status: UrlStatus): boolean =>
+  lacksCertificate(status) || hasProblem(status, "expiry");
+
+/**
+ * Makes the proxy try again if a certificate is missing or is running out, and waits for the certificates that may come.
+ * Returns the latest status of each URL.
+ */
+async function afterCertificateRetry(
+  { connection, parent }: StackContext,
+  checks: readonly { readonly route: Route; readonly status: UrlStatus }[],
+  address: string | undefined,
+): Promise<UrlStatus[]> {
+  const mayHelp = checks.some(({ route, status }) => !route.hasBalancer && needsCertificate(status));
+  const login = mayHelp ? await known(connection) : undefined;
+  const retry = login && (await retryCertificates(login, parent));
+  if (!retry) return checks.map(({ status }) => status);
+
+  const { hasBalancer, isRenewing } = retry;
+  const mayCome = (status: UrlStatus) =>
+    hasBalancer === false &&
+    !hasProblem(status, "dns") &&
+    (lacksCertificate(status) || (isRenewing && status.problems.some(({ kind }) => kind !== "trust")));
+  const deadline = Date.now() + CERTIFICATE_TIMEOUT_MS;
+  const checkAgain = async (route: Route): Promise<UrlStatus> => {
+    const status = await checkUrl({ ...route, hasBalancer }, address);
+    if (!mayCome(status) || Date.now() >= deadline) return status;
+    void log.info(`waiting for the certificate of ${route.url}`, parent, undefined, true);
+    return sleep(PAUSE_MS).then(() => checkAgain(route));
+  };
+  return Promise.all(
+    checks.map(async ({ route, status }) => (needsCertificate(status) ? checkAgain(route) : status)),
+  );
 }
 
 /**

@@ -32,7 +32,7 @@ from nodes.observed import watch_nodes
 from release.attempt import AttemptStore
 from release.history import read_releases
 from release.record import ReleaseRecord, Settings
-from shared.locks import try_lock
+from shared.locks import DEPLOYING, try_lock
 from shared.service_labels import EXTRA_REPLICA_LABEL, ROUTES_LABEL
 
 HEARTBEAT_SECONDS = 60
@@ -66,7 +66,7 @@ class LiveStack:
         lock = DeploymentLock(self.console, self.request.owner)
         lock.acquire(seconds, takeover_reason)
         SwarmLock(self.console, self.request.seconds).acquire()
-        return_to_user(Path("../.deploying"))
+        return_to_user(Path("..", DEPLOYING))
         if store.is_installed():
             store.keep_files(COMMAND)
         return lock

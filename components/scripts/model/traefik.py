@@ -165,6 +165,14 @@ def objects_of(spec: ServiceSpec) -> Objects:
     return dict(objects)
 
 
+def hosts_in_rules(spec: ServiceSpec) -> set[str]:
+    """Returns the host names in the rules of a service's routers, whether they come from `x-ports` or from
+    the user's own labels. components/ingress/served-hosts.ts has the same pattern."""
+    routers = (options for name, options in objects_of(spec).items() if name.is_router and is_enabled(spec))
+    rules = " ".join(option(options, "rule") for options in routers).lower()
+    return set(re.findall(r"""\bhost(?:sni)?\(\s*[`"]([\w.-]+)""", rules))
+
+
 def with_objects(spec: ServiceSpec, objects: Objects) -> ServiceSpec:
     """Returns the spec with its Traefik labels replaced by the labels of `objects`."""
     others = {key: value for key, value in spec.labels.items() if not LABEL.fullmatch(key)}

@@ -59,6 +59,8 @@ EXPLICIT_ALIASES_LABEL = "digitalocean-swarm.explicit-aliases"
 INGRESS_LABEL = "digitalocean-swarm.ingress"
 ROUTES_LABEL = "digitalocean-swarm.routes"
 ROUTE_IDS_LABEL = "digitalocean-swarm.route-ids"
+# On a proxy without a load balancer: `letsEncrypt.retrySeconds`.
+RETRY_LABEL = "digitalocean-swarm.ingress.retry-seconds"
 # On the service whose routes respond while another has no task: see client/unavailable.py.
 UNAVAILABLE_LABEL = "digitalocean-swarm.unavailable"
 # Set by users: the URLs of the service that may respond with a 5xx status, separated by commas, or `true`.

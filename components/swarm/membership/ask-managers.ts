@@ -116,6 +116,22 @@ export async function demoteManagers(
   return failures;
 }
 
+/**
+ * Runs a Python module of the scripts on one manager, and returns the line of JSON that it prints, or why it has failed.
+ * @param rounds - How often to try the login.
+ */
+export async function runModuleOn<Response>(
+  manager: ManagerLogin,
+  module: string,
+  values: object,
+  seconds: number,
+  rounds = LOGIN_ROUNDS,
+): Promise<{ readonly response: Response } | Failure> {
+  const question = { ...runModule(module, values), seconds };
+  const { responses, failures } = await askAll<Response>([manager], question, rounds);
+  return failures[0] ?? { response: responses.get(manager.name) as Response };
+}
+
 /** Returns the swarm's join tokens, or `undefined` if no manager reports them at the first attempt. Secret. */
 export async function askForTokens(
   managers: readonly ManagerLogin[],
@@ -193,11 +209,12 @@ interface Responses<Response> {
 async function askAll<Response>(
   managers: readonly ManagerLogin[],
   question: Question<Response>,
+  rounds = LOGIN_ROUNDS,
 ): Promise<Responses<Response>> {
   for (let round = 1; ; round++) {
     const result = await askOnce(managers, question);
     const isAnyReachable = result.responses.size > 0 || result.failures.some(host => !host.isUnreachable);
-    if (isAnyReachable || round === LOGIN_ROUNDS) return result;
+    if (isAnyReachable || round === rounds) return result;
     await sleep(PAUSE_MS);
   }
 }

@@ -11,6 +11,7 @@ import { rejoinTriggers } from "../released-states";
 import { engineAddresses, tunnelAddress } from "./addresses";
 import { type Survey, workingManagers } from "./ask-managers";
 import type { Bootstrap, JoinTokens } from "./bootstrap";
+import { withCertificates } from "./certificates";
 import { assignToFirstManager } from "./control-endpoint";
 import { isFormerMember } from "./joined-hosts";
 import { repairFacts } from "./repair-facts";
@@ -72,7 +73,8 @@ export function joinNodes(
   const joinOf = (node: SwarmNode) =>
     join(context, node, { ...shared, survey: surveyFor(node), server: api.filesOf(node) });
 
-  const first = joinOf(context.firstManager);
+  const joinedFirst = joinOf(context.firstManager);
+  const first = { ...joinedFirst, id: withCertificates(context, joinedFirst.id) };
   const firstHost = hostOnceJoined(context, first, bootstrapped);
   const controlAddress = assignToFirstManager(context, firstHost);
   const members = context.args.nodes.map(node => (node === first.node ? first : joinOf(node)));

@@ -31,6 +31,8 @@ export interface MockOptions {
   readonly survey?: Survey | Failure[];
   /** The tokens that the managers report to a preview. By default no manager responds. */
   readonly tokensInPreview?: Survey["tokens"];
+  /** Why a Python module fails on a manager. By default it succeeds. */
+  readonly moduleFailure?: Failure;
   /** The name of the manager that has the swarm's state in a recovery. */
   readonly survivor?: string;
   /** The output of the hosts' login shells before each answer, and after it. */
@@ -189,3 +191,6 @@ function fixedStdout(name: string, stdout: string, { bootstrapped, bornAt, bornO
     tokens: isOfEarlierRelease ? undefined : FIRST_TOKENS,
   });
 }
+
+/** What a manager reports as the certificates of its proxy. */
+export const CERTIFICATES = { text: "the keys of the proxy" };

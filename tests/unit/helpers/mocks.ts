@@ -7,7 +7,7 @@ import * as git from "../../../components/common/git";
 import * as silence from "../../../components/ssh/silence";
 import * as managers from "../../../components/swarm/membership/ask-managers";
 import * as repairs from "../../../components/swarm/membership/repair-host";
-import { accountMocks, COMMAND, type MockOptions, SURVEY } from "./mock-cloud";
+import { accountMocks, CERTIFICATES, COMMAND, type MockOptions, SURVEY } from "./mock-cloud";
 import { Stillness } from "./stillness";
 import { unwrap } from "./unwrap";
 
@@ -71,6 +71,8 @@ export interface Recording {
   readonly surveys: string[][];
   /** What the program has done on the managers before their joins. */
   readonly preparations: string[];
+  /** The Python modules that the program has run on managers, each with the resources that were registered by its end. */
+  readonly moduleRuns: { module: string; host: string; values: object; registered: string[] }[];
   /** The provider functions that were called, by the last part of their token, and the provider that each was sent to. */
   readonly calls: { readonly name: string; readonly provider: string }[];
 }
@@ -173,6 +175,14 @@ export async function startRecording(options: MockOptions = {}, engine?: Engine)
     preparations.push(`demote ${ids.join(" ")} on ${hosts.map(({ name }) => name).join(" or ")}`);
     return Promise.resolve([]);
   });
+  const moduleRuns: Recording["moduleRuns"] = [];
+  const list = () => resources.map(({ type, name }) => `${short(type)} ${name}`).sort();
+  jest.spyOn(managers, "runModuleOn").mockImplementation(async ({ login }, module, values) => {
+    // Whatever does not wait for a write gets the time to overtake it.
+    if ("copy" in values) await stillness.reached(module);
+    moduleRuns.push({ module, host: login.host, values, registered: list() });
+    return options.moduleFailure ?? { response: module === "copy_certificates" ? CERTIFICATES : {} };
+  });
   jest.spyOn(git, "originOf").mockImplementation(originOnce);
   // A test that reads the notes has its own mock.
   if (!jest.isMockFunction(pulumi.log.info)) jest.spyOn(pulumi.log, "info").mockResolvedValue();
@@ -187,9 +197,10 @@ export async function startRecording(options: MockOptions = {}, engine?: Engine)
     warnings,
     surveys,
     preparations,
+    moduleRuns,
     calls,
     tree: () => resources.map(({ type, name, parent }) => `${short(type)} ${name} < ${parent}`).sort(),
-    list: () => resources.map(({ type, name }) => `${short(type)} ${name}`).sort(),
+    list,
     commands: () => resources.filter(({ type }) => type === COMMAND),
     get: (name, type = "") => {
       const found = resources.filter(one => one.name === name && one.type.endsWith(type));

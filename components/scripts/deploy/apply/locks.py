@@ -21,7 +21,7 @@ from typing import Optional
 from deploy.console import Console
 from model.spec import ServiceSpec
 from model.visible_names import VisibleNames
-from shared.locks import try_lock
+from shared.locks import DEPLOYING, try_lock
 from shared.progress import wait_until
 
 # The file in which a deployment lists the volumes, network aliases and Traefik names that it has reserved.
@@ -146,7 +146,7 @@ class SwarmLock:
     def __init__(self, console: Console, seconds: int) -> None:
         self.console = console
         self.seconds = seconds
-        self.file = os.open("../.deploying", os.O_RDONLY | os.O_CREAT, 0o600)
+        self.file = os.open(f"../{DEPLOYING}", os.O_RDONLY | os.O_CREAT, 0o600)
 
     @contextmanager
     def alone(self) -> Iterator[None]:

@@ -213,7 +213,12 @@ async function withDomain(receiver: Receiver, url: string, outside: Outside): Pr
     managers: managers(1),
     workers: {},
     cloudInit: awaiting(...PROXY),
-    ingress: { domain: DOMAIN, loadBalancer: false, letsEncrypt: outside.letsEncrypt },
+    // The proxy must get a certificate by itself after the authority has been down.
+    ingress: {
+      domain: DOMAIN,
+      loadBalancer: false,
+      letsEncrypt: { ...outside.letsEncrypt, retrySeconds: 10 },
+    },
     alerts: { url },
   });
   const disk = await giveDockerADisk(world);

@@ -139,9 +139,7 @@ async function story(world: World, outside: Outside): Promise<void> {
     ingress: names,
     stacks: shop(2),
   };
-  // With the default pause between attempts, the first request for a certificate must succeed.
-  const letsEncrypt = { ...outside.letsEncrypt, retrySeconds: undefined };
-  const back = { ...grown, ingress: { ...small.ingress, letsEncrypt } };
+  const back = { ...grown, ingress: small.ingress };
   const direct = { env: await outside.visitorEnvironment() };
   const preview = async (config: typeof grown) =>
     (await world.driver.preview(world.config(config), { env })).log;
