@@ -18,14 +18,15 @@ import { lastOfItsCluster, needsRelease, type Scenario } from "../../runner/scen
 import { failing, type World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 import { casesOf, casesWithTraffic } from "./cases";
+import { certificateCases, ON_WORKER } from "./certificates";
 import { editsRecords, OTHER, recordsWith } from "./records";
 
 const SLOW_SECONDS = 90;
 
 const stackOf = (services: object) => ({ compose: JSON.stringify(fileOf(services)) });
 const SHOP = {
-  web: server([`shop.${DOMAIN}`, `www.${DOMAIN}`, OTHER]),
-  api: server([`shop.${DOMAIN}/api`, `api.stage.${DOMAIN}`]),
+  web: server([`shop.${DOMAIN}`, `www.${DOMAIN}`, OTHER], ON_WORKER),
+  api: server([`shop.${DOMAIN}/api`, `api.stage.${DOMAIN}`], ON_WORKER),
 };
 const INGRESS = { domain: DOMAIN, domains: [OTHER, `stage.${DOMAIN}`], accessLog: true };
 
@@ -122,6 +123,7 @@ async function withoutBalancer(world: World, outside: Outside): Promise<void> {
   );
   const { log } = await world.up(config, { env });
   const site = { name: "", address: world.output("ingressAddress"), ca: await outside.root() };
+  await certificateCases({ world, outside, config, env, site: { ...site, name: `shop.${DOMAIN}` } });
   await serves(world, config, env, site, log);
   const opens = async ({ publicAddress }: { publicAddress: string }) =>
     fetch(`http://${publicAddress}/`, { signal: AbortSignal.timeout(5000), redirect: "manual" }).then(
