@@ -187,6 +187,9 @@ const EVERYTHING = {
 const OTHERS = [
   "members",
   "demote_managers",
+  "copy_certificates",
+  "await_proxy",
+  "retry_certificates",
   "repair-engine",
   "repair-node",
   "report-containers",

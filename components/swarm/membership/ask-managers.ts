@@ -116,6 +116,8 @@ export async function demoteManagers(
   return failures;
 }
 
+export type ModuleResult<Response> = { readonly response: Response } | Failure;
+
 /**
  * Runs a Python module of the scripts on one manager, and returns the line of JSON that it prints, or why it has failed.
  * @param rounds - How often to try the login.
@@ -126,7 +128,7 @@ export async function runModuleOn<Response>(
   values: object,
   seconds: number,
   rounds = LOGIN_ROUNDS,
-): Promise<{ readonly response: Response } | Failure> {
+): Promise<ModuleResult<Response>> {
   const question = { ...runModule(module, values), seconds };
   const { responses, failures } = await askAll<Response>([manager], question, rounds);
   return failures[0] ?? { response: responses.get(manager.name) as Response };

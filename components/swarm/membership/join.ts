@@ -11,7 +11,7 @@ import { rejoinTriggers } from "../released-states";
 import { engineAddresses, tunnelAddress } from "./addresses";
 import { type Survey, workingManagers } from "./ask-managers";
 import type { Bootstrap, JoinTokens } from "./bootstrap";
-import { withCertificates } from "./certificates";
+import { handOverCertificates } from "./certificates";
 import { assignToFirstManager } from "./control-endpoint";
 import { isFormerMember } from "./joined-hosts";
 import { repairFacts } from "./repair-facts";
@@ -74,9 +74,13 @@ export function joinNodes(
     join(context, node, { ...shared, survey: surveyFor(node), server: api.filesOf(node) });
 
   const joinedFirst = joinOf(context.firstManager);
-  const first = { ...joinedFirst, id: withCertificates(context, joinedFirst.id) };
+  const { id, isReady } = handOverCertificates(context, joinedFirst.id);
+  const first = { ...joinedFirst, id };
   const firstHost = hostOnceJoined(context, first, bootstrapped);
-  const controlAddress = assignToFirstManager(context, firstHost);
+  const controlAddress = assignToFirstManager(
+    context,
+    pulumi.all([firstHost, isReady]).apply(([host]) => host),
+  );
   const members = context.args.nodes.map(node => (node === first.node ? first : joinOf(node)));
 
   return { members, first, firstHost, controlAddress };

@@ -31,6 +31,8 @@ export interface MockOptions {
   readonly survey?: Survey | Failure[];
   /** The tokens that the managers report to a preview. By default no manager responds. */
   readonly tokensInPreview?: Survey["tokens"];
+  /** What a Python module prints on a manager. @default CERTIFICATES */
+  readonly moduleResponse?: object;
   /** Why a Python module fails on a manager. By default it succeeds. */
   readonly moduleFailure?: Failure;
   /** The name of the manager that has the swarm's state in a recovery. */

@@ -178,10 +178,10 @@ export async function startRecording(options: MockOptions = {}, engine?: Engine)
   const moduleRuns: Recording["moduleRuns"] = [];
   const list = () => resources.map(({ type, name }) => `${short(type)} ${name}`).sort();
   jest.spyOn(managers, "runModuleOn").mockImplementation(async ({ login }, module, values) => {
-    // Whatever does not wait for a write gets the time to overtake it.
-    if ("copy" in values) await stillness.reached(module);
+    // Whatever does not wait for a write or for the proxy gets the time to overtake it.
+    if ("copy" in values || module === "await_proxy") await stillness.reached(module);
     moduleRuns.push({ module, host: login.host, values, registered: list() });
-    return options.moduleFailure ?? { response: module === "copy_certificates" ? CERTIFICATES : {} };
+    return options.moduleFailure ?? { response: options.moduleResponse ?? CERTIFICATES };
   });
   jest.spyOn(git, "originOf").mockImplementation(originOnce);
   // A test that reads the notes has its own mock.

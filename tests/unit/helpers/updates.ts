@@ -22,7 +22,14 @@ export interface Update extends Recording {
 
 interface UpdateOptions extends Pick<
   MockOptions,
-  "preview" | "engines" | "isOutside" | "moduleFailure" | "survey" | "survivor" | "tokensInPreview"
+  | "preview"
+  | "engines"
+  | "isOutside"
+  | "moduleFailure"
+  | "moduleResponse"
+  | "survey"
+  | "survivor"
+  | "tokensInPreview"
 > {
   readonly last?: Update;
   /** Whether `--target` or `--exclude` leaves a resource out. */

@@ -38,6 +38,24 @@ test("the successor gets the certificates after its join, and before its labels,
   expect(planViolations(preview, update)).toEqual([]);
 });
 
+test("under the same name, the proxy starts with the node's labels, and the reserved IP waits for that proxy", async () => {
+  // `replace` gives the node another droplet, so the state's `leave` is that of a former droplet.
+  const [urn = "", leave] = Object.entries(last.state).find(([key]) => key.endsWith("manager-0-leave")) ?? [];
+  const state = { ...last.state, [urn]: { outputs: { ...leave?.outputs, triggers: ["1", "former"] } } };
+  const replace = (serves: boolean) =>
+    runUpdate(programOf(DIRECT), { last: { ...last, state }, moduleResponse: { ...CERTIFICATES, serves } });
+
+  const update = await replace(true);
+  const wait = update.moduleRuns.find(({ module }) => module === "await_proxy");
+  expect(wait?.registered).toContain("Command demo-manager-reconcile");
+  expect(wait?.registered).not.toContain("ReservedIpAssignment demo-control");
+  expect(update.warnings.join()).not.toContain("may not be ready");
+
+  const late = await replace(false);
+  expect(late.warnings.join()).toContain("may not be ready (it has served no site within 120 s)");
+  expect(late.list()).toContain("ReservedIpAssignment demo-control");
+});
+
 test("an update that was interrupted after the join repeats the copy, and a finished update does not", async () => {
   const program = programOf(replaced(DIRECT));
   const finished = await runUpdate(program, { last });
