@@ -44,6 +44,7 @@ import type { SshProxyOutput } from "./ssh/args";
 import { proxyOutput } from "./ssh/resolve";
 import type { DockerApiOutput } from "./swarm/docker-api/docker-api";
 import { Swarm } from "./swarm/swarm";
+import { needsUpdate } from "./swarm/updates/software";
 
 /** A Docker Swarm on DigitalOcean. This repository's own Pulumi program exports this component's outputs as stack outputs. */
 export class SwarmCluster extends pulumi.ComponentResource {
@@ -258,6 +259,7 @@ function infrastructureOf(
     firstManagerId: firstManager.host.apply(({ dropletId }) => Number(dropletId)),
     availabilities: managers.nodes.map(({ availability }) => availability),
     maintenance: settings.rollout.maintenance,
+    updatesManagers: needsUpdate(swarm.context.firstManager, settings.rollout, swarm.context.last),
   };
 }
 

@@ -15,6 +15,7 @@ const SITE_KEYS = [
   "firstManagerId",
   "availabilities",
   "maintenance",
+  "updatesManagers",
 ] as const satisfies readonly (keyof ClusterInfrastructure)[];
 
 /**

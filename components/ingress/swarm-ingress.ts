@@ -21,9 +21,10 @@ import { addressOf, makeBalancer } from "./balancer";
 import { makeCertificate } from "./certificate";
 import { checkNameServers, makeRecords, zoneOf } from "./dns";
 import { recordsInUse, releaseRecords } from "./former-records";
+import { announceInterruptions } from "./interruptions";
 import { retryIfMoved } from "./moved-names";
 import { proxyFile } from "./proxy";
-import { resolveIngress } from "./resolve";
+import { type IngressSettings, resolveIngress } from "./resolve";
 import { checkedSiteOf, type Site } from "./site";
 import { switchOf, switchWarning, untilProxySwitches } from "./switch";
 import { BEHIND_BALANCER, type Form } from "./traefik";
@@ -146,7 +147,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
       : pulumi.output({ ...parsedArgs.letsEncrypt, address, node: site.firstManager });
     const proxy = this.deployProxy(
       name,
-      { ...parsedArgs, cluster: args.cluster, timeoutSeconds },
+      { ...parsedArgs, cluster: args.cluster, timeoutSeconds, hasBalancer },
       site,
       form,
     );
@@ -224,11 +225,11 @@ export class SwarmIngress extends pulumi.ComponentResource {
    */
   private deployProxy(
     name: string,
-    args: SwarmIngressArgs & { readonly timeoutSeconds: number },
+    args: SwarmIngressArgs & Pick<IngressSettings, "timeoutSeconds" | "hasBalancer">,
     site: Site,
     form: pulumi.Output<Form>,
   ): SwarmStack {
-    const { cluster, images, accessLog, flags, timeoutSeconds, registries, dockerConfig } = args;
+    const { cluster, images, accessLog, flags, timeoutSeconds, hasBalancer, registries, dockerConfig } = args;
     const isNameKept = args.name === undefined ? refuseRenamedProxy(name) : undefined;
     const compose = pulumi
       .all([{ form, images, accessLog, flags, timeoutSeconds }, isNameKept])
@@ -236,7 +237,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
     const redeploy = pulumi
       .all([site.maintenance, args.redeploy ?? ""])
       .apply(words => words.join(" ").trim());
-    proxyStacks().add(name);
+    proxyStacks().set(name, announceInterruptions({ name, resource: this, site, hasBalancer }));
     return new SwarmStack(
       name,
       { cluster, name: args.name, compose, registries, dockerConfig, redeploy },

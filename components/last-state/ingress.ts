@@ -99,6 +99,13 @@ export async function balancerWithoutProxyProtocol(ingress: string): Promise<str
   return enableProxyProtocol || ip === "" ? undefined : ip;
 }
 
+/** Returns the IDs of the droplets that the ingress's firewall names, or `undefined` if the ingress has no firewall yet. */
+export async function lastFirewallDroplets(ingress: string): Promise<readonly number[] | undefined> {
+  const firewalls = (await lastStateOf("ingress", ingress)).byName<{ dropletIds: number[] }>("Firewall");
+  const firewall = firewalls.get(ingress);
+  return firewall && (firewall.dropletIds ?? []);
+}
+
 export async function lastBalancerAddress(ingress: string): Promise<string | undefined> {
   return (await lastStateOf("ingress", ingress)).byName<{ ip: string }>("LoadBalancer").get(ingress)?.ip;
 }

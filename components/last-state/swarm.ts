@@ -85,6 +85,11 @@ export class LastSwarm {
     };
   }
 
+  /** Returns the input of a node's last software update. It is empty if there was no update, or if the update has failed. */
+  public softwareOf(node: string): Readonly<Record<string, unknown>> {
+    return valuesIn(this.command(`${node}-update`)?.stdin);
+  }
+
   /** Returns the triggers with which a Command has run. */
   public triggersOf(name: string): readonly string[] | undefined {
     return this.command(name)?.triggers;

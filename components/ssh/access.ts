@@ -52,6 +52,8 @@ export interface ClusterInfrastructure {
   readonly availabilities: readonly pulumi.Input<string>[];
   /** The cluster's `maintenance` argument; empty if it is not set. */
   readonly maintenance: string;
+  /** Whether this update drains the managers, one after the other, to change their software. */
+  readonly updatesManagers: pulumi.Input<boolean>;
 }
 
 /** A cluster that this Pulumi program creates, as opposed to one referenced from another stack. */

@@ -2,6 +2,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 
 import { deferred, oncePerRun } from "../common/run";
+import type { Snapshot } from "../last-state/stacks";
 
 /** The properties of a `SwarmIngress` that the `SwarmStack`s in the same program need. */
 export interface ProgramIngress {
@@ -14,8 +15,15 @@ export interface ProgramIngress {
   readonly certificateNames?: readonly string[];
 }
 
-/** The Pulumi names of the stacks that run an ingress's proxy. */
-export const proxyStacks = oncePerRun(() => new Set<string>());
+/**
+ * Says in a preview what an update does to the proxy.
+ * @param before - The proxy's last successful deployment, unless Pulumi's state lacks it.
+ * @param after - The next deployment, unless an input is not known yet.
+ */
+export type ProxyPreview = (before?: Snapshot, after?: Snapshot) => Promise<void>;
+
+/** The stacks that run an ingress's proxy, by their Pulumi names. */
+export const proxyStacks = oncePerRun(() => new Map<string, ProxyPreview>());
 
 const byCluster = oncePerRun(() => new Map<pulumi.Resource, ProgramIngress>());
 

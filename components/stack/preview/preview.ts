@@ -22,7 +22,7 @@ import { reportPlannedMessages } from "./planned-messages";
 import { baselineOf } from "./snapshot";
 
 /**
- * Logs what a deployment will change, with its warnings. Does nothing for the ingress's proxy.
+ * Logs what a deployment will change, with its warnings. The ingress has its own messages for its proxy.
  * @param attempt - The trigger that changes with any input of the deployment.
  * @param request - The input of the deployment script, and its parts.
  */
@@ -33,7 +33,10 @@ export async function previewRelease(
   attempt: pulumi.Output<string>,
   request: Request,
 ): Promise<void> {
-  if (!describesChanges() || proxyStacks().has(context.resourceName)) return;
+  if (!describesChanges()) return;
+
+  const previewProxy = proxyStacks().get(context.resourceName);
+  if (previewProxy) return previewProxy(baselineOf(await context.history)?.before, await known(snapshot));
 
   const planner = startPlannerIfNeeded(context, attempt, request.json);
   try {

@@ -74,6 +74,20 @@ export function saveSoftwareChange(
   };
 }
 
+/** Returns whether a running node gets a Docker version, daemon settings or a `maintenance` value that it has not had. */
+export function needsUpdate(
+  node: { readonly name: string; readonly pool: string },
+  settings: RolloutSettings,
+  last: Promise<LastSwarm>,
+): pulumi.Output<boolean> {
+  return pulumi.output(desiredSoftware({ ...settings, ...settings.pools[node.pool] })).apply(async wanted => {
+    const applied = (await last).softwareOf(node.name);
+    return (["DOCKER_VERSION", "DAEMON", "MAINTENANCE"] as const).some(
+      key => wanted[key] !== NO_SOFTWARE[key] && wanted[key] !== applied[key.toLowerCase()],
+    );
+  });
+}
+
 /** Returns the software that running hosts must have. */
 function desiredSoftware(settings: RolloutSettings): pulumi.Input<Software> {
   const { dockerVersion, dockerMirror, daemon, maintenance } = settings;
