@@ -5,8 +5,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { replaceBalancerAdvice } from "../common/advice";
 import { UserError } from "../common/errors";
 import { ifCreated } from "../common/skipped";
-import { BEHIND_BALANCER, CHECK_PATH } from "./traefik";
 import type { Site } from "./site";
+import { BEHIND_BALANCER, CHECK_PATH } from "./traefik";
 
 /** The load balancer settings that come from the arguments of `SwarmIngress`. */
 export interface BalancerSettings {

@@ -36,7 +36,7 @@ export interface RunningProxy {
   /** The port on loopback that stands for each of the proxy's ports. */
   readonly ports: Readonly<Record<string, number>>;
   /** Sends a request to the entry point that serves the sites. */
-  send(options?: https.RequestOptions, body?: string): Promise<http.IncomingMessage>;
+  readonly send: (options?: https.RequestOptions, body?: string) => Promise<http.IncomingMessage>;
 }
 
 /** The processes and servers of one test. */

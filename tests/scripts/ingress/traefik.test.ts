@@ -1,7 +1,8 @@
+import * as assert from "node:assert/strict";
 import { once } from "node:events";
 import * as http from "node:http";
 import { json, text } from "node:stream/consumers";
-import type { TLSSocket } from "node:tls";
+import { TLSSocket } from "node:tls";
 
 import { needing } from "../../needs";
 import { HOST, Loopback, responseTo, waitFor } from "../helpers/traefik";
@@ -50,7 +51,9 @@ describe.each([
     const { echo } = await startEcho(hasBalancer);
     const spellings = (name: string, separators: string) => {
       const [x, second, third] = name.split("-");
-      return [...separators].flatMap(a => [...separators].map(b => `${x}${a}${second}${b}${third}`));
+      return separators
+        .split("")
+        .flatMap(a => separators.split("").map(b => `${x}${a}${second}${b}${third}`));
     };
     const forged = [
       "Forwarded",
@@ -144,7 +147,8 @@ needing(
   });
   const certificate = async () => {
     const response = await send();
-    const found = (response.socket as TLSSocket).getPeerCertificate();
+    assert.ok(response.socket instanceof TLSSocket);
+    const found = response.socket.getPeerCertificate();
     response.resume();
     return found;
   };
