@@ -185,6 +185,20 @@ function withoutBalancer({ email, server }: Direct, timeoutSeconds: number): Tra
   };
 }
 
+/**
+ * Joins the flags that set the same list of middlewares or trusted addresses, so that a user's flag adds to the proxy's own
+ * list. For a repeated flag Traefik takes the last value, although version 3.7.1 still joins lists.
+ */
+function joinLists(flags: readonly string[]): string[] {
+  const joined = new Map<string | number, string>();
+  for (const [position, flag] of flags.entries()) {
+    const [, list, values] = /^(--[^=]+\.(?:middlewares|trustedips))=(.+)/i.exec(flag) ?? [];
+    const key = list?.toLowerCase() ?? position;
+    joined.set(key, joined.has(key) ? `${joined.get(key)},${values}` : flag);
+  }
+  return [...joined.values()];
+}
+
 /** Returns the parts of Traefik's service definition that configure Traefik itself. */
 export function traefikSettings({
   form,
@@ -198,7 +212,6 @@ export function traefikSettings({
   return {
     ...settings,
     image: images?.traefik ?? "traefik:v3.7",
-    // If a flag is repeated, Traefik takes the last value, or joins the values of a list.
-    flags: [...FLAGS, ...settings.flags, ...(accessLog ? ["--accessLog=true"] : []), ...flags],
+    flags: joinLists([...FLAGS, ...settings.flags, ...(accessLog ? ["--accessLog=true"] : []), ...flags]),
   };
 }

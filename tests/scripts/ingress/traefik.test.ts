@@ -98,11 +98,14 @@ describe.each([
 
   withTraefik("a user's flags trust a CDN, and replace a default", async () => {
     const { echo } = await startEcho(hasBalancer, [
-      `--entrypoints.${entryPoint}.forwardedheaders.trustedips=198.51.100.0/24,127.0.0.1`,
+      `--entryPoints.${entryPoint}.forwardedHeaders.trustedIPs=198.51.100.0/24,127.0.0.1`,
+      `--entrypoints.${entryPoint}.forwardedheaders.trustedips=2001:db8::/32`,
+      `--entrypoints.${entryPoint}.http.middlewares=retry@file`,
       `--entrypoints.${entryPoint}.http.encodequerysemicolons=false`,
     ]);
     const { url, headers } = await echo({ path: "/?a=1;b=2", headers: { "X-Forwarded-For": "203.0.113.5" } });
     expect(headers["x-forwarded-for"]).toBe("203.0.113.5, 127.0.0.1");
+    expect(headers["x-forwarded-port"]).toBe("443");
     expect(url).toBe("/?a=1&b=2");
   });
 });
