@@ -67,8 +67,8 @@ export interface SwarmIngressArgs {
   readonly accessLog?: boolean;
   /**
    * Further [flags for Traefik](https://doc.traefik.io/traefik/reference/install-configuration/configuration-options/), such as
-   * `--log.level=INFO`. A flag replaces the proxy's own value, or adds to it if the value is a list. The entry point that
-   * serves the sites is `http` with a load balancer, and `https` without one. A change restarts the proxy, and is rolled back
+   * `--log.level=INFO`. A flag replaces the proxy's own value, but adds to its `middlewares` and `trustedIPs`. The entry point
+   * that serves the sites is `http` with a load balancer, and `https` without one. A change restarts the proxy, and is rolled back
    * if the proxy does not start. Flags are not secret. @default []
    */
   readonly flags?: string[];
@@ -111,8 +111,9 @@ export interface LetsEncryptOptions {
    */
   readonly serverCertificate?: pulumi.Input<string>;
   /**
-   * Seconds to wait before a failed certificate request is retried: 10 to 86400. Let's Encrypt allows five failures per hour
-   * for each host name. @default 720
+   * Seconds to wait before a failed certificate request is first retried: 10 to 86400, rounded up to whole minutes. The pause
+   * then doubles, up to a day, because Let's Encrypt pauses a host name that fails too often. A deployment retries at once.
+   * @default 720
    */
   readonly retrySeconds?: number;
 }
