@@ -19,6 +19,7 @@ import { failing, type World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 import { casesOf, casesWithTraffic } from "./cases";
 import { certificateCases, ON_WORKER } from "./certificates";
+import { changesFlags } from "./flags";
 import { editsRecords, OTHER, recordsWith } from "./records";
 
 const SLOW_SECONDS = 90;
@@ -123,7 +124,8 @@ async function withoutBalancer(world: World, outside: Outside): Promise<void> {
   );
   const { log } = await world.up(config, { env });
   const site = { name: "", address: world.output("ingressAddress"), ca: await outside.root() };
-  await certificateCases({ world, outside, config, env, site: { ...site, name: `shop.${DOMAIN}` } });
+  const shop = { ...site, name: `shop.${DOMAIN}` };
+  await certificateCases({ world, outside, config, env, site: shop });
   await serves(world, config, env, site, log);
   const opens = async ({ publicAddress }: { publicAddress: string }) =>
     fetch(`http://${publicAddress}/`, { signal: AbortSignal.timeout(5000), redirect: "manual" }).then(
@@ -132,6 +134,7 @@ async function withoutBalancer(world: World, outside: Outside): Promise<void> {
     );
   await world.inside(world.node("worker-0"), "systemd-run busybox httpd -f -p 80");
   assert.deepEqual(await Promise.all(world.nodes.map(opens)), [true, false]);
+  await sideBySide(world, { flags: () => changesFlags(world, config, env, shop) });
   await editsRecords(world, config, env);
 
   // The proxy's tag gets a patch release in a private registry.
