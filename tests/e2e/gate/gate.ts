@@ -51,12 +51,14 @@ async function create(shop: Shop): Promise<void> {
   await ask(world, "POST", `domains/${DOMAIN}/records`, wildcard);
 }
 
-/** The current package takes the cluster over. It replaces no droplet, restarts no task, and runs no migration. */
+/** The current package takes the cluster over. It replaces no droplet, restarts only the proxy, and runs no migration. */
 async function upgrade(shop: Shop): Promise<void> {
   const { world, reader } = shop;
   const identity = async () => ({
     droplets: (await world.lab.droplets()).map(({ id }) => id),
-    tasks: await shop.tasks("$(docker service ls --quiet --filter label=com.docker.stack.namespace)"),
+    tasks: await shop.tasks(
+      "$(docker service ls --format '{{.Name}}' --filter label=com.docker.stack.namespace | grep -vx ingress_traefik)",
+    ),
     page: await shop.page(),
   });
   const before = await identity();
@@ -64,7 +66,7 @@ async function upgrade(shop: Shop): Promise<void> {
   await shop.installCurrentPackage();
   // Another time limit makes the current scripts deploy the stack, although its services are unchanged.
   await reader.configure({ "stacks.shop.timeoutSeconds": 601 }, "prod");
-  await shop.swarm("deploy --yes");
+  assert.match(await shop.swarm("deploy --yes"), /the proxy restarts/);
   assert.deepEqual(await identity(), before);
 }
 

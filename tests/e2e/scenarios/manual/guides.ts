@@ -192,7 +192,9 @@ function nothingIsLeft({ reader }: Tutorial): void {
 async function upgrade(tutorial: Tutorial, version: string): Promise<void> {
   const { world, reader, storage, swarm, pings } = tutorial;
   const onHost = (command: string) => reader.run(`digitalocean-swarm ssh manager-0 ${command}`);
-  const containers = () => onHost("docker ps --quiet -f name=shop_web -f name=shop_db -f name=ingress");
+  // The upgrade restarts Traefik, which gets new flags.
+  const containers = () =>
+    onHost("docker ps --quiet -f name=shop_web -f name=shop_db -f name=ingress_filter");
   const backups = async () =>
     (JSON.parse(await reader.run("digitalocean-swarm volumes backups --json")) as BackupList).backups
       .map(({ time }) => time)

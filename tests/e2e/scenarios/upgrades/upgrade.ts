@@ -60,6 +60,12 @@ async function identity(world: World) {
   };
 }
 
+/** The upgrade restarts Traefik, which gets new flags. */
+async function identityWithoutProxy(world: World): ReturnType<typeof identity> {
+  const { tasks, ...others } = await identity(world);
+  return { ...others, tasks: tasks.filter(task => !task.includes("ingress_traefik")) };
+}
+
 /** Asserts that the current scripts can deploy the stacks without a restart or a migration. Only a job runs in each deployment. */
 async function deployAgain(world: World, { redeploy, env }: Recipe): Promise<void> {
   if (!redeploy) return;
@@ -92,12 +98,12 @@ async function takeOver(world: World, version: Version, recipe: Recipe): Promise
     for (const config of configs) await world.upgrade(programFor(config, dir), config, { env });
     await prepare?.(dir);
     const load = await underLoad(world);
-    const found = await identity(world);
+    const found = await identityWithoutProxy(world);
     say(`     ${version}, before: ${JSON.stringify(found)}`);
     const config = configs.at(-1);
     await world.use(programFor(config));
     await world.up(config, { env });
-    assert.deepEqual(await identity(world), found);
+    assert.deepEqual(await identityWithoutProxy(world), found);
     for (const node of world.nodes) await must(world, node, CLEANS_IMAGES);
     await world.unchanged(config, { env });
     await deployAgain(world, recipe);
