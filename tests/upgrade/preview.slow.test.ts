@@ -32,8 +32,10 @@ const TIMERS = [...NODES, "db-0"].flatMap(node =>
 /** The copies of the scripts, which each version replaces. */
 const COPIES = MANAGERS.map(node => `${node}-scripts`);
 
-/** The upgrade from 0.4.0 deploys the proxy again, as the changelog says. It deploys no other stack. */
+/** The upgrade gives the proxy new flags, as the changelog says. It deploys no other stack. */
 const PROXY = ["ingress-stack-deploy", "ingress-stack-scripts"];
+/** It records that deployment in the state. */
+const PROXY_MOUNTS = "ingress-stack-mounts";
 /** It is updated in place, for its timeout and the PROXY protocol, and keeps its address. */
 const BALANCER = "LoadBalancer ingress";
 
@@ -78,6 +80,8 @@ async function preview(kept: KeptState, folder?: string): Promise<Record<string,
     driver.preview(config, { env }),
   );
   expect(log).not.toContain("this release");
+  // Each cluster with an ingress has a single manager.
+  expect(log.includes("the proxy restarts")).toBe("digitalocean-swarm:ingress" in kept.config);
 
   const names: Record<string, string[]> = {};
   // Another build of a provider records another version of its framework.
@@ -95,12 +99,10 @@ function nameOf(urn: string): string {
   return kind.startsWith("digitalocean:") ? `${kind.split(":").at(-1) ?? ""} ${name}` : name;
 }
 
-describe.each(keptStates())("the cluster of %s", (title, kept) => {
+describe.each(keptStates())("the cluster of %s", (_, kept) => {
   test("is taken over: nothing is replaced, and no node joins again", async () => {
     const { same = [], update = [], create = [], delete: gone = [], ...others } = await preview(kept);
-    const proxy = resources
-      .map(({ urn }) => nameOf(urn))
-      .filter(name => title.startsWith("0.4.0-") && PROXY.includes(name));
+    const proxy = resources.map(({ urn }) => nameOf(urn)).filter(name => PROXY.includes(name));
     const timers = "digitalocean-swarm:volumeBackups" in kept.config ? TIMERS : [];
     expect(Object.values(others).flat()).toEqual(expect.arrayContaining(proxy));
     expect([...RUNS_ANEW, ...timers, ...COPIES, ...proxy]).toEqual(
@@ -112,7 +114,9 @@ describe.each(keptStates())("the cluster of %s", (title, kept) => {
     const deleted = [...gone, ...Object.values(others).flat()];
     expect(deleted.filter(one => runAtDeletion.includes(one))).toEqual([]);
     expect([...MADE, ...RUNS_AGAIN, ...RUNS_ANEW]).toEqual(expect.arrayContaining(create));
-    expect([...RUNS_AGAIN, ...RUNS_LATER, ...timers, BALANCER]).toEqual(expect.arrayContaining(update));
+    expect([...RUNS_AGAIN, ...RUNS_LATER, ...timers, BALANCER, PROXY_MOUNTS]).toEqual(
+      expect.arrayContaining(update),
+    );
     const lasting =
       /^(Droplet|Volume|Firewall|ReservedIp\w*|LoadBalancer|Certificate|DnsRecord) |^bootstrap$|-join$|-stack-deploy$/;
     const names = resources
@@ -125,7 +129,7 @@ describe.each(keptStates())("the cluster of %s", (title, kept) => {
 
 const versionOf = (title: string) => title.replace(/-.*/, "") as Version;
 
-/** The states of 0.9.0 and of later releases. Their upgrade may have only the steps that any change of a script causes. */
+/** The states of 0.9.0 and of later releases. Their upgrade may only change the scripts, and deploy the proxy. */
 const RECENT_STATES = keptStates().filter(([title]) => !isBefore(versionOf(title), "0.9.0"));
 
 describe.each(RECENT_STATES)("the cluster of %s", (title, kept) => {
@@ -142,9 +146,15 @@ describe.each(RECENT_STATES)("the cluster of %s", (title, kept) => {
     const timers = named(/-\d-(alerts|volume-backups)$/);
     // Up to 0.11.0, the join tokens in the state may be outdated, so they are read again.
     const tokens = isBefore(versionOf(title), "0.12.0") ? named(/^rotation$/) : [];
-    const replaced = [...timers, ...named(/^manager-\d-scripts$/), ...tokens].sort();
+    const proxy = named(/^ingress-stack-(deploy|scripts)$/);
+    const replaced = [...timers, ...named(/^manager-\d-scripts$/), ...tokens, ...proxy].sort();
     const copiesOnWorkers = named(/^(worker|db)-\d-scripts$/);
-    const updated = named(/^manager-\d-(backup|docker-api)$/, /-\d-leave$/, /-stack-(scripts|remove-\w+)$/);
+    const updated = named(
+      /^manager-\d-(backup|docker-api)$/,
+      /-\d-leave$/,
+      /-stack-(scripts|remove-\w+)$/,
+      /^ingress-stack-mounts$/,
+    ).filter(name => !proxy.includes(name));
 
     expect(steps).toEqual({
       same: expect.any(Array) as string[],
