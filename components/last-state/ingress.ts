@@ -54,17 +54,15 @@ export async function lastServed(ingress: string): Promise<{ login?: LastLogin; 
   return { login, urls };
 }
 
-/** Returns the name of the proxy's stack and the form of the ingress, if the cluster with this login had an ingress. */
-export async function lastProxyOn({
-  hostKey,
-}: LastLogin): Promise<{ stack: string; hasBalancer: boolean } | undefined> {
+/** Returns the name of the proxy's stack, if the cluster with this login had an ingress without a load balancer. */
+export async function lastDirectProxyOn({ hostKey }: LastLogin): Promise<string | undefined> {
   const state = await lastState();
   // The proxy's stack has the name of its ingress.
   const ingresses = state.byName("SwarmIngress");
   const proxy = stacksIn(state).find(
     stack => ingresses.has(stack.namePrefix) && stack.hostKey?.trim() === hostKey?.trim(),
   );
-  return proxy && { stack: proxy.name, hasBalancer: state.byName("LoadBalancer").has(proxy.namePrefix) };
+  return proxy && !state.byName("LoadBalancer").has(proxy.namePrefix) ? proxy.name : undefined;
 }
 
 /** Returns whether an ingress had another address after the last update, or lacked a resource with one of these IDs. */

@@ -7,7 +7,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { UserError } from "../../common/errors";
 import { log } from "../../common/log";
 import { known } from "../../common/run";
-import { lastProxyOn } from "../../last-state/ingress";
+import { lastDirectProxyOn } from "../../last-state/ingress";
 import { CERTIFICATE_VOLUME } from "../../network/ingress";
 import { surroundings } from "../../surroundings/surroundings";
 import type { SwarmContext } from "../commands/context";
@@ -55,14 +55,14 @@ async function copyCertificates(
 ): Promise<ManagerLogin | undefined> {
   const { firstManager, parent } = context;
   const { leaves, controlLogin } = await context.last;
-  const proxy = controlLogin && (await lastProxyOn(controlLogin));
-  if (!controlLogin || !proxy) return undefined;
+  const stack = controlLogin && (await lastDirectProxyOn(controlLogin));
+  if (!controlLogin || !stack) return undefined;
 
   const identity = await known(firstManager.identity);
   if (identity === undefined || leaves.some(leave => leave.identity === identity)) return undefined;
 
   // The control endpoint still leads to the predecessor. The read runs while the successor boots.
-  const volume = `${proxy.stack}_${CERTIFICATE_VOLUME}`;
+  const volume = `${stack}_${CERTIFICATE_VOLUME}`;
   const predecessor = { name: "the old manager", login: controlLogin };
   const read = await runModuleOn<Copy>(predecessor, MODULE, { volume }, SECONDS, READ_ROUNDS);
   const [nodeId, login] = await Promise.all([known(id), known(context.connectionTo(firstManager))]);
@@ -70,7 +70,7 @@ async function copyCertificates(
 
   if ("reason" in read) {
     const warning = `the old manager's certificates could not be read (${read.reason}), so the proxy on ${firstManager.name} orders new certificates`;
-    if (!proxy.hasBalancer) void log.warn(warning, parent);
+    void log.warn(warning, parent);
     return undefined;
   }
   if (read.response.text === undefined) return undefined;
@@ -84,7 +84,7 @@ async function copyCertificates(
 
   // The proxy's constraint has the node's name. After a new `revision`, only the ingress's deployment moves the proxy.
   const keepsName = leaves.some(({ name }) => name === firstManager.name);
-  return keepsName && !proxy.hasBalancer ? successor : undefined;
+  return keepsName ? successor : undefined;
 }
 
 /** Leaves the visitors with the old manager until the successor serves them. The update goes on even if it never does. */

@@ -78,16 +78,16 @@ test("nothing is copied in a new cluster, for other nodes, or without an ingress
   expect(updates.flatMap(({ moduleRuns }) => moduleRuns)).toEqual([]);
 });
 
-test("a dead predecessor only causes a warning, and none behind a load balancer", async () => {
+test("a dead predecessor only causes a warning", async () => {
   const update = await runUpdate(programOf(replaced(DIRECT)), { last, moduleFailure: DEAD });
   expect(warningsOf(update)).toEqual([
     expect.stringMatching(/timed out\), so the proxy on manager-0-b orders new/),
   ]);
   expect(update.list()).toContain("Command demo-manager-0-b-leave");
+});
 
+test("behind a load balancer, a replacement does not wait for the old manager", async () => {
   const balanced: Settings = { ...DIRECT, ingress: "with a load balancer" };
   const before = await runUpdate(programOf(balanced));
-  expect(
-    warningsOf(await runUpdate(programOf(replaced(balanced)), { last: before, moduleFailure: DEAD })),
-  ).toEqual([]);
+  expect((await runUpdate(programOf(replaced(balanced)), { last: before })).moduleRuns).toEqual([]);
 });
