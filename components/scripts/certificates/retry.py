@@ -86,10 +86,12 @@ def retry_certificates(node: str, proxy: LocalProxy, is_deployment: bool) -> boo
         schedule = last.observe(missing, leading_here, now)
         first_pause = int(proxy.spec.label(RETRY_LABEL) or RETRY_SECONDS)
         if missing and (is_deployment or schedule.is_retry_due(first_pause, now)):
+            # Saved first, so that a full disk cannot lead to an order each minute.
+            schedule = replace(schedule, retried_at=now)
+            save(schedule)
             say(node, f"the proxy orders the certificates of {', '.join(sorted(missing))} again")
             change_configuration(proxy)
-            schedule = replace(schedule, retried_at=now)
-        if schedule != last:
+        elif schedule != last:
             save(schedule)
 
         renewable = sorted(expiring & leading_here)

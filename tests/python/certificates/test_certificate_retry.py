@@ -91,6 +91,16 @@ def test_the_timer_backs_off_and_a_deployment_retries_at_once(manager):
     assert [manager.run(60), manager.run(60)] == [["order"], []]
 
 
+def test_a_full_disk_does_not_repeat_an_order_each_minute(manager, monkeypatch):
+    def write_to_full_disk(*_):
+        raise OSError("No space left on device")
+
+    monkeypatch.setattr(retry, "write_privately", write_to_full_disk)
+    with pytest.raises(OSError, match="No space"):
+        manager.run()
+    assert manager.actions == []
+
+
 def test_the_label_sets_the_first_pause(manager):
     labels = {**LABELS, "digitalocean-swarm.ingress.retry-seconds": "10"}
     manager.proxy = replace(manager.proxy, spec=ServiceSpec({"Labels": labels}))
