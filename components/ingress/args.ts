@@ -136,8 +136,13 @@ export const INGRESS = {
   } satisfies Keys<LetsEncryptOptions>),
   timeoutSeconds: plain(number),
   accessLog: plain(boolean),
-  flags: plain(list({ ...plain(string), normalize: written => written.trim() })),
+  flags: plain(list({ ...plain(string), normalize: normalizeFlag })),
   images: keys(all(string, "traefik", "haproxy") satisfies Keys<ProxyImages>),
   registries: STACK.registries,
   ...all(string, "dockerConfig", "redeploy"),
 } satisfies Keys<SwarmIngressArgs>;
+
+/** Traefik's docs quote some values for the shell. The proxy has no shell, so Traefik would take the quotes as text. */
+function normalizeFlag(written: string): string {
+  return written.trim().replace(/^([^=]+=)(?:"([^"]*)"|'([^']*)')$/, "$1$2$3");
+}

@@ -192,9 +192,10 @@ function withoutBalancer({ email, server }: Direct, timeoutSeconds: number): Tra
 function joinLists(flags: readonly string[]): string[] {
   const joined = new Map<string | number, string>();
   for (const [position, flag] of flags.entries()) {
-    const [, list, values] = /^(--[^=]+\.(?:middlewares|trustedips))=(.+)/i.exec(flag) ?? [];
+    const [, list, values] = /^(--[^=]+\.(?:middlewares|trustedips))=(.*)/i.exec(flag) ?? [];
     const key = list?.toLowerCase() ?? position;
-    joined.set(key, joined.has(key) ? `${joined.get(key)},${values}` : flag);
+    if (!joined.has(key)) joined.set(key, flag);
+    else if (values) joined.set(key, `${joined.get(key)},${values}`);
   }
   return [...joined.values()];
 }

@@ -74,6 +74,27 @@ test.each([true, false])("the user's flags come last, as text (load balancer: %s
   expect(world.warnings).toEqual([]);
 });
 
+test("a flag loses the quotes that a shell would remove, and an empty list removes nothing", async () => {
+  const flags = [
+    '--log.level="INFO"',
+    "--providers.swarm.constraints='Label(`a`, `b`)'",
+    '--accessLog.filePath="a" "b"',
+    '--entryPoints.http.forwardedHeaders.trustedIPs="192.0.2.0/24"',
+    "--entryPoints.http.http.middlewares=",
+  ];
+  const { compose } = stdinOf(await withIngress({ flags }), "ingress") as {
+    compose: { services: { traefik: { command: string[] } } };
+  };
+  const { command } = compose.services.traefik;
+  expect(command.slice(-3)).toEqual([
+    "--log.level=INFO",
+    "--providers.swarm.constraints=Label(`a`, `b`)",
+    '--accessLog.filePath="a" "b"',
+  ]);
+  expect(command).toContainEqual(expect.stringMatching(/forwardedHeaders.trustedIPs=[^"]+,192.0.2.0\/24$/));
+  expect(command).toContain("--entryPoints.http.http.middlewares=via@file,retry@file");
+});
+
 test("a URL is refused in the preview if the ingress cannot serve it", async () => {
   await startRecording();
   const cluster = new SwarmCluster("demo", CLUSTER);
