@@ -55,7 +55,7 @@ def test_an_alert_leaves_the_restart_for_the_overlay_networks_to_status():
 def test_a_certificate_is_reported_before_it_ends(tmp_path):
     command = f"openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=a.org -days 20 -keyout {tmp_path}/key"
     der = ssl.PEM_cert_to_DER_cert(subprocess.check_output(command.split(), text=True))
-    proxy = SimpleNamespace(certificate=lambda _: der)
+    proxy = SimpleNamespace(certificate=lambda _: der, is_direct=True, spec=SimpleNamespace(name="traefik"))
     times = (time.time() + days * 86400 for days in (0, 10))
     assert [len(list(certificate_problems(proxy, "a.org", now, True))) for now in times] == [0, 1]
 
