@@ -60,8 +60,8 @@ const MAX_LOOKUPS = 10;
 
 /**
  * Runs `act` in the cluster's account, with the token of the provider that manages the cluster. If DigitalOcean refuses
- * that token with 401 or 403, `act` runs again with the configured token. With an empty state, only the configured token
- * is used.
+ * that token with 401 or 403 before `act` has changed anything, `act` runs again with the configured token. With an empty
+ * state, only the configured token is used.
  *
  * @throws NoAccount if there is no token, if the token has expired, or if the account has none of the state's resources.
  */
@@ -71,8 +71,8 @@ export async function withAccount<T>(query: AccountQuery, act: (account: Account
   const ownProvider = provider && ownProviderName(provider);
   const stored = provider && (ownProvider || !query.isForNextDeployment) ? storedLogin(provider) : undefined;
 
-  const attempt = async (login: Login, hasNewToken: boolean): Promise<T> => {
-    const api = new Api(login.token, login.endpoint, query.limits);
+  const clientFor = ({ token, endpoint }: Login) => new Api(token, endpoint, query.limits);
+  const attempt = async (login: Login, api: Api, hasNewToken: boolean): Promise<T> => {
     let listing: Promise<ListedDroplet[]> | undefined;
     const droplets = () => (listing ??= api.droplets());
     const account = { api, login, droplets, hasNewToken, isConfirmed: resources.length > 0 };
@@ -82,22 +82,42 @@ export async function withAccount<T>(query: AccountQuery, act: (account: Account
   const explained = (error: unknown) => (hasStatus(error, UNAUTHORIZED) ? expired(ownProvider) : error);
 
   let refusal: ApiRefusal | undefined;
-  try {
-    if (stored) return await attempt(stored, false);
-  } catch (error) {
-    if (!hasStatus(error, UNAUTHORIZED, FORBIDDEN)) throw error;
-    refusal = error;
+  if (stored) {
+    const api = clientFor(stored);
+    try {
+      return await attempt(stored, api, false);
+    } catch (error) {
+      if (api.hasMadeChanges || !hasStatus(error, UNAUTHORIZED, FORBIDDEN)) throw error;
+      refusal = error;
+    }
   }
 
   const configured = configuredLogin(await query.readConfig());
   if (!configured || configured.token === stored?.token)
     throw refusal ? explained(refusal) : noToken(ownProvider);
   try {
-    return await attempt(configured, refusal?.status === UNAUTHORIZED && stored?.source.kind === "state");
+    const hasNewToken = refusal?.status === UNAUTHORIZED && stored?.source.kind === "state";
+    return await attempt(configured, clientFor(configured), hasNewToken);
   } catch (error) {
     // The token of another account is no replacement, so the refusal remains the cause.
     throw explained(refusal && error instanceof NoAccount ? refusal : error);
   }
+}
+
+/**
+ * Chooses the token for a series of changes, which cannot switch to another token halfway. Prefers the token of the next
+ * deployment, because a user who adds a missing scope configures a new token.
+ *
+ * @throws NoAccount if no token leads to the cluster's account.
+ */
+export function chooseAccount(query: AccountQuery): Promise<Account> {
+  const choose = (isForNextDeployment: boolean) =>
+    withAccount({ ...query, isForNextDeployment }, account => Promise.resolve(account));
+
+  return choose(true).catch((error: unknown) => {
+    if (error instanceof NoAccount || hasStatus(error, FORBIDDEN)) return choose(false);
+    throw error;
+  });
 }
 
 /** Returns one cluster's tag for each provider that manages a cluster. */

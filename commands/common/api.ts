@@ -66,6 +66,8 @@ export class ApiRefusal extends CommandFailed {
 
 /** Calls DigitalOcean's API with the token of one account. */
 export class Api {
+  /** Whether this client has created, updated or deleted a resource. */
+  public hasMadeChanges = false;
   private readonly deadline: number;
 
   /** @param endpoint - The URL of the API. */
@@ -173,18 +175,18 @@ export class Api {
 
   /** Creates a resource. @returns the field `key` of the response. @throws CommandFailed on an error response. */
   public async make<T>(path: string, body: object, key: string): Promise<T> {
-    return this.unwrap(await this.request("POST", path, body), `create ${path}`, key) as T;
+    return this.unwrapChange(await this.request("POST", path, body), `create ${path}`, key) as T;
   }
 
   /** Replaces a resource's settings. @returns the field `key` of the response. @throws CommandFailed on an error response. */
   public async update<T>(path: string, body: object, key: string): Promise<T> {
-    return this.unwrap(await this.request("PUT", path, body), `update ${path}`, key) as T;
+    return this.unwrapChange(await this.request("PUT", path, body), `update ${path}`, key) as T;
   }
 
   /** Deletes a resource, unless it is already deleted. @throws CommandFailed on an error response. */
   public async remove(path: string): Promise<void> {
     const response = await this.request("DELETE", path);
-    if (response.status !== 404) this.unwrap(response, `delete ${path}, which still exists`);
+    if (response.status !== 404) this.unwrapChange(response, `delete ${path}, which still exists`);
   }
 
   /** Gets all pages of a list. `key` is the response field with the items. @throws CommandFailed on an error response. */
@@ -196,6 +198,12 @@ export class Api {
       allItems.push(...items);
       if (items.length < 200) return allItems;
     }
+  }
+
+  private unwrapChange(response: ApiResponse, action: string, key?: string): unknown {
+    const value = this.unwrap(response, action, key);
+    this.hasMadeChanges = true;
+    return value;
   }
 
   /**

@@ -22,6 +22,12 @@ beforeEach(async () => {
 const tokensOf = ({ requests }: LabAccount) => [...new Set(requests.map(({ token }) => token))];
 const expire = (...expiredTokens: string[]) => team.lab.post("/lab/behaviour", { expiredTokens });
 
+const accessFirewall = (name: string) => ({
+  name,
+  tags: ["swarm-aaaaaaa"],
+  inbound_rules: [{ protocol: "tcp", ports: "22", sources: { addresses: ["192.0.2.7"] } }],
+});
+
 function configureOtherAccount(stack: StackInLab): void {
   Object.assign(stack.config, {
     "digitalocean:token": "of-other",
@@ -140,6 +146,36 @@ describe("the configuration has a newer token than the state", () => {
     await team.lab.post("/lab/faults", { method: "POST", path: "firewalls", status });
     const { error } = await run(stack, "access allow 192.0.2.7");
     expect([tokensOf(team), error === undefined]).toEqual([tokens, tokens.length === 2]);
+  });
+
+  test("an action that has changed something is not repeated", async () => {
+    await team.lab.post("/v2/firewalls", accessFirewall("swarm-aaaaaaa-access-ann"));
+    const { body } = await team.lab.post<{ firewall: { id: string } }>(
+      "/v2/firewalls",
+      accessFirewall("swarm-aaaaaaa-access-bob"),
+    );
+    await team.lab.post("/lab/faults", { method: "DELETE", path: body.firewall.id, status: 403 });
+
+    const { error } = await run(stack, "access revoke");
+    expect([error, tokensOf(team)]).toEqual([expect.stringContaining("still exists"), ["stored-token"]]);
+  });
+
+  test("`image` uses only the configured token", async () => {
+    await run(stack, "image --from no-such-image");
+    expect(tokensOf(team)).toEqual(["new-token"]);
+  });
+
+  test.each<[string, () => unknown]>([
+    ["is missing", () => (stack.config["digitalocean:token"] = null)],
+    ["has expired", () => expire("new-token")],
+    ["belongs to another account", () => configureOtherAccount(stack)],
+  ])("`image` uses the token in the state if the configured token %s", async (_, arrange) => {
+    await arrange();
+    await run(stack, "image --from no-such-image");
+    const creations = [...team.requests, ...other.requests].filter(
+      ({ line }) => line === "POST /v2/droplets",
+    );
+    expect(creations).toMatchObject([{ token: "stored-token" }]);
   });
 
   test("`doctor` checks the token of the next deployment", async () => {

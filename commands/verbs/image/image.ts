@@ -7,7 +7,7 @@ import { generatePrivateKey, type PrivateKey } from "sshpk";
 import { swarmPorts } from "../../../components/network/ports";
 import { parseDaemon } from "../../../components/nodes/daemon";
 import { userData } from "../../../components/nodes/user-data";
-import { withAccount } from "../../account/cluster-account";
+import { chooseAccount } from "../../account/cluster-account";
 import type { Api } from "../../common/api";
 import { type Json, report as toStderr, show } from "../../common/print";
 import { CommandFailed, interruptible, messageOf } from "../../common/process";
@@ -42,6 +42,8 @@ export interface MadeImage {
 }
 
 type Say = (line: string) => void;
+/** Deletes the resource at a path of the API. Never fails, so that one error cannot hide another. */
+type Remove = (resource: string, title: string) => Promise<void>;
 
 const CLEAN_SCRIPT = readFileSync(path.join(__dirname, "scripts", "clean.sh"), "utf8");
 /** A shell command that prints the result of provisioning the host, or the current step if provisioning is still running. */
@@ -54,9 +56,26 @@ const PREPARE_SECONDS = 900;
  * Creates a droplet, provisions it like a node, and takes a snapshot of it. Deletes the droplet afterwards, even after an
  * error.
  * @param say - Is called with a line for each step.
- * @throws CommandFailed with the step that failed and the reason.
+ * @throws CommandFailed with the step that failed and the reason, and with each resource that could not be deleted.
  */
-export function makeImage(api: Api, options: ImageOptions, say: Say): Promise<MadeImage> {
+export async function makeImage(api: Api, options: ImageOptions, say: Say): Promise<MadeImage> {
+  const leftovers: string[] = [];
+  const remove: Remove = (resource, title) =>
+    api.remove(resource).catch((error: unknown) => {
+      leftovers.push(`Delete ${title} in DigitalOcean's control panel. ${messageOf(error)}`);
+    });
+
+  const image = buildImage(api, options, say, remove);
+  const outcome = await image.then(describeImage, messageOf);
+  if (leftovers.length > 0) throw new CommandFailed([outcome, ...leftovers].join("\n"));
+  return image;
+}
+
+function describeImage({ id, name }: MadeImage): string {
+  return `${name} is ready: set a pool's \`image\` to "${id}"`;
+}
+
+function buildImage(api: Api, options: ImageOptions, say: Say, remove: Remove): Promise<MadeImage> {
   const name = `swarm-image-${Date.now()}`;
   const loginKey = generatePrivateKey("ed25519");
   const hostKey = generatePrivateKey("ed25519");
@@ -79,10 +98,10 @@ export function makeImage(api: Api, options: ImageOptions, say: Say): Promise<Ma
         return { id: String(snapshot.id), name: snapshot.name, region: options.region };
       } finally {
         say(`deleting the droplet ${name}`);
-        await api.remove(`droplets/${id}`);
+        await remove(`droplets/${id}`, `the droplet ${name}`);
       }
     } finally {
-      await api.remove(`account/keys/${key.id}`);
+      await remove(`account/keys/${key.id}`, `the SSH key ${name}`);
     }
   });
 }
@@ -160,8 +179,7 @@ export async function main(source: Source, { region, config, ...options }: Json 
 
   // With a configuration file, there is no Pulumi stack to read.
   const state = config === undefined ? (await readStack({ stack: source.stack })).state : [];
-  const image = await withAccount({ state, readConfig: () => Promise.resolve(values) }, ({ api }) =>
-    makeImage(api, { ...options, region: imageRegion }, toStderr),
-  );
-  show(options, image, ({ id, name }) => `${name} is ready: set a pool's \`image\` to "${id}"\n`);
+  const { api } = await chooseAccount({ state, readConfig: () => Promise.resolve(values) });
+  const image = await makeImage(api, { ...options, region: imageRegion }, toStderr);
+  show(options, image, () => `${describeImage(image)}\n`);
 }

@@ -1,6 +1,8 @@
 import type { AddressInfo } from "node:net";
 
 import { Api } from "../../../../commands/common/api";
+import { Ssh } from "../../../../commands/remote/ssh";
+import { Droplets } from "../../../../commands/verbs/image/droplets";
 import { makeImage } from "../../../../commands/verbs/image/image";
 import { Lab } from "../../../../lab/tests/api/helpers";
 
@@ -48,4 +50,28 @@ test("Ctrl-C deletes what was made for the image", async () => {
     expect.stringMatching(/^deleting the droplet swarm-image-\d+$/),
   ]);
   expect(await left()).toEqual([]);
+});
+
+describe("if the token may delete nothing", () => {
+  const LEFTOVERS =
+    /the droplet swarm-image-\d+ .*still exists[^]*the SSH key swarm-image-\d+ .*still exists/;
+
+  beforeEach(async () => {
+    await lab.post("/lab/faults", { method: "DELETE", path: "^/v2/", status: 403, times: 2 });
+    jest.spyOn(Droplets.prototype, "address").mockResolvedValue("192.0.2.9");
+    jest.spyOn(Droplets.prototype, "snapshot").mockResolvedValue({ id: 71, name: "docker" });
+  });
+  afterEach(() => jest.restoreAllMocks());
+
+  test.each<[string, () => Promise<string>, string]>([
+    ["the finished image", () => Promise.resolve("29.7.2"), 'set a pool\'s `image` to "71"'],
+    ["the first failure", () => Promise.reject(new Error("the disk is full")), "the disk is full"],
+  ])("the error names %s, and all that remains", async (_, prepare, outcome) => {
+    jest.spyOn(Ssh, "within").mockImplementation(prepare);
+    const made = makeImage(api, OPTIONS, () => undefined);
+
+    await expect(made).rejects.toThrow(LEFTOVERS);
+    await expect(made).rejects.toThrow(outcome);
+    expect(await left()).toHaveLength(2);
+  });
 });
