@@ -44,12 +44,18 @@ export async function main(source: Source, { yes }: { readonly yes?: boolean }):
 }
 
 /** Runs an update that also says what a preview would. Returns the exit status. */
-function updateAtOnce(source: Source): Promise<number> {
+async function updateAtOnce(source: Source): Promise<number> {
   const record = new RunRecord();
-  return runPulumi(source, new Narrator(new Screen(), false), {
+  const history = new History(source, record);
+  const narrator = new Narrator(new Screen(), false);
+  narrator.checkoutWarning = await narrator.screen.whileWaiting(
+    () => READING_HISTORY,
+    () => history.warning(true),
+  );
+  return runPulumi(source, narrator, {
     args: UP,
     env: { ...record.env, [DESCRIBE_VARIABLE]: "true" },
-    history: new History(source, record),
+    history,
   });
 }
 

@@ -37,7 +37,7 @@ interface Contents {
   readonly lastChange?: Entry;
 }
 
-/** The history at the start of a run. It is read in the background, so that the run does not wait. */
+/** The history at the start of a run. It is read in the background, so that a preview does not wait. */
 export class History {
   private readonly contents: Promise<Contents | CommandFailed>;
 

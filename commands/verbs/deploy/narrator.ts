@@ -11,6 +11,7 @@ import {
   parseMessage,
 } from "../../../components/common/messages";
 import { briefly } from "../../../components/stack/preview/brief";
+import { liveCommitIn } from "../../../components/stack/preview/checkout";
 import { announcedStack, announceStack } from "../../common/print";
 import type { Listener } from "./engine";
 import { ProviderAdvice } from "./provider-advice";
@@ -101,6 +102,8 @@ export class Narrator implements Listener {
   /** Whether Pulumi could not start the program, because the configuration does not fit into a variable. */
   public isConfigTooLarge = false;
   public start = Date.now();
+  /** The warning of an outdated checkout, for an update without a preview. It is printed before the first change. */
+  public checkoutWarning?: string;
   /** What each running operation is doing, by its URN. The latest is last. */
   private readonly running = new Map<string, string>();
   /** The messages of each script so far, by its URN. */
@@ -216,6 +219,8 @@ export class Narrator implements Listener {
     const verb = (this.isPreview ? PREVIEW_VERBS : PROGRESS_VERBS)[op];
     if (!verb) return;
 
+    if (!this.hasChanges && this.checkoutWarning)
+      this.warnOfCheckout("", withStackFlag(this.checkoutWarning));
     this.hasChanges = true;
     this.isNewCluster ||= type === `${PACKAGE}SwarmCluster` && op === "create";
     // Components and providers are not cloud resources, so they are not printed.
@@ -262,8 +267,19 @@ export class Narrator implements Listener {
     this.screen.line(`  trying ${nameOf(urn)} again`);
   }
 
+  /** Prints a warning of an outdated checkout at once. The CLI and the program may both warn of the same commit. */
+  private warnOfCheckout(urn: string, text: string): void {
+    if (this.screen.isNew(liveCommitIn(text) ?? text))
+      this.runSummary.printMessage(urn, { kind: "warning", text });
+  }
+
   /** Saves the warning of a stack or a script for the summary. Prints any other warning at once. */
   private onWarning(urn: string, text: string): void {
+    if (!this.isPreview && liveCommitIn(text)) {
+      this.warnOfCheckout(urn, text);
+      return;
+    }
+
     const message: Message = {
       kind: "warning",
       text: PENDING_OPERATIONS.test(text) ? explainPendingOperations(text) : text,

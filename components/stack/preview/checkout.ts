@@ -31,6 +31,10 @@ export function describeLiveCommit(
   return printable(`the live commit ${commit.slice(0, 7)} ("${subject}", ${details})`);
 }
 
+/** Returns the words with which a message names a live commit. They are the same in all messages about that commit. */
+export const liveCommitIn = (message: string): string | undefined =>
+  /the live commit [\da-f]{7}/.exec(message)?.[0];
+
 /**
  * Returns the warning for a checkout that lacks a commit, or `undefined` if `folder` is in no repository. A missing
  * commit is not an error, because a rebase or a squash merge also drops a commit.

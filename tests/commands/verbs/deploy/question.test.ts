@@ -132,6 +132,35 @@ describe("the warning about an outdated checkout", () => {
     expect(after).not.toContain("warning");
   });
 
+  test("comes once with --yes, before the first change", async () => {
+    const { output } = await runCli("deploy --yes");
+    expect(output.match(/lacks the live commit|changing Firewall/g)).toEqual([
+      "lacks the live commit",
+      "changing Firewall",
+    ]);
+  });
+
+  describe("if the program warns of the same commit", () => {
+    const urn = "urn:pulumi:prod::shop::digitalocean-swarm:index:SwarmStack::shop";
+    const message = 'this checkout lacks the live commit abababa ("Close SSH", released by Ann)';
+    const WARNS = [
+      event({ diagnosticEvent: { severity: "warning", message, urn } }),
+      records({ kind: "checkout-warning", commit: MISSING_COMMIT }),
+    ].join("; ");
+
+    test.each([
+      ["before", `${WARNS}; ${CHANGES_FIREWALL}`],
+      ["after", `${CHANGES_FIREWALL}; ${WARNS}`],
+    ])("%s the first change, only one warning comes, and precedes that change", async (_, program) => {
+      fake.write("program.sh", program);
+      for (const { output } of [await runCli("deploy --yes"), await deploy()])
+        expect(output.match(/lacks the live commit|changing Firewall/g)).toEqual([
+          "lacks the live commit",
+          "changing Firewall",
+        ]);
+    });
+  });
+
   test("is not hidden by a refresh that has found a difference, or by many runs without a change", async () => {
     setHistory(entryOf(head, { update: 1 }, "refresh"), ...unchanged(40), entryOf(MISSING_COMMIT));
     expect(await warningsOf()).toEqual([expect.stringContaining("lacks the live commit abababa")]);
@@ -163,14 +192,6 @@ describe("the warning about an outdated checkout", () => {
       () => setHistory(entryOf(MISSING_COMMIT, { delete: 9 }, "destroy"), entryOf(MISSING_COMMIT)),
     ],
     ["this project has no Git", () => rmSync(fake.at(".git"), { recursive: true })],
-    [
-      "the program has warned of the same commit",
-      () =>
-        fake.write(
-          "program.sh",
-          `${CHANGES_FIREWALL}; ${records({ kind: "checkout-warning", commit: MISSING_COMMIT })}`,
-        ),
-    ],
   ])("is left out if %s", async (_, arrange) => {
     expect(await warningsOf()).toHaveLength(1);
     arrange();
