@@ -22,7 +22,6 @@ const LAYERS = [
   "guards",
   "cluster",
   "swarm-cluster",
-  "compatibility",
   "program",
 ];
 const layered = (folder, i) =>

@@ -17,6 +17,7 @@ import { type ClusterSettings, resolve } from "./cluster/resolve";
 import { ClusterResources } from "./cluster/resources";
 import { isRestored, settingsOwnerOf } from "./cluster/restore";
 import { warnOfArguments } from "./cluster/warnings";
+import type { Lenient } from "./common/lenient";
 import { known } from "./common/run";
 import { ifCreated, orLastValue } from "./common/skipped";
 import { warnOfDeletedFirewall } from "./guards/console-changes";
@@ -116,7 +117,13 @@ export class SwarmCluster extends pulumi.ComponentResource {
    * @param name - Prefix of every resource's name and every hostname: lower case letters, digits and hyphens.
    * @throws InvalidArgsError that lists every validation error, before any resource is created.
    */
-  public constructor(name: string, args: SwarmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
+  public constructor(
+    name: string,
+    clusterArgs: Lenient<SwarmClusterArgs>,
+    opts?: pulumi.ComponentResourceOptions,
+    /** @internal Pulumi derives the plugin's schema from the parameter `args`, whose type must be an interface. */
+    args: SwarmClusterArgs = clusterArgs as SwarmClusterArgs,
+  ) {
     const settings = resolve(name, args);
     const gates = new ClusterGates();
     const checked = afterSettingsCheck(

@@ -42,7 +42,7 @@ These are all settings and outputs, generated from the package's types. An \`Inp
 
 /** Returns the page, in Markdown. */
 export function reference(): string {
-  const entries = ["api.ts", "program/from-config.ts"].map(file => path.join(COMPONENTS, file));
+  const entries = [path.join(COMPONENTS, "index.ts")];
   const config = ts.readConfigFile(path.join(ROOT, "tsconfig.json"), file => ts.sys.readFile(file));
   const { options } = ts.parseJsonConfigFileContent({ ...config.config, include: entries }, ts.sys, ROOT);
   return new Page(ts.createProgram(entries, options), entries).text();

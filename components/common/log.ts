@@ -13,8 +13,6 @@ const NO_ORGANIZATION = "organization";
 
 /** The text of these messages has only names from the program and from the compose file's keys. */
 const PUBLIC_KINDS: readonly Kind[] = ["declared-stack", "services"];
-/** A `deploy` that knows no separators would print these messages as progress. */
-const NEWER_KINDS: readonly Kind[] = ["phrases", "unchecked-url", "checked-stack"];
 
 /** Returns the value for `--stack` in advice, or `undefined` if the project has no other stack. */
 export function stackForAdvice(): string | undefined {
@@ -42,10 +40,10 @@ export const log: Pick<typeof pulumi.log, "debug" | "info" | "warn"> = {
   warn: (message, ...rest) => pulumi.log.warn(withFlags(message), ...rest),
 };
 
-/** Returns whether the messages of this run go to a `deploy` that removes the separators of masking.ts. */
-export const usesSeparators = (): boolean => process.env[MESSAGES_VARIABLE] === WITH_SEPARATORS;
+/** Returns whether the CLI's `deploy` runs this program. `deploy` removes the separators of masking.ts. */
+export const isRunByDeploy = (): boolean => process.env[MESSAGES_VARIABLE] === WITH_SEPARATORS;
 
-const protect = (text: string): string => (usesSeparators() ? unmaskable(text) : text);
+const protect = (text: string): string => (isRunByDeploy() ? unmaskable(text) : text);
 
 /** Formats a message so that `deploy` gets its source and its kind, whatever Pulumi masks in its text. */
 export function formatForDeploy({ source, kind, text }: Message): string {
@@ -58,16 +56,13 @@ export function formatForDeploy({ source, kind, text }: Message): string {
  * @param sentence - What `pulumi up` shows instead. Without a sentence, `pulumi up` shows nothing.
  */
 export function logMessage(resource: pulumi.Resource | undefined, message: Message, sentence?: string): void {
-  const isUnderstood = NEWER_KINDS.includes(message.kind)
-    ? usesSeparators()
-    : MESSAGES_VARIABLE in process.env;
-  const text = isUnderstood ? formatForDeploy(message) : sentence;
+  const text = isRunByDeploy() ? formatForDeploy(message) : sentence;
   if (text) void log.info(text, resource);
 }
 
 /** Logs what the program is working on. In `pulumi up`, the resource's next message replaces this message. */
 export function logActivity(resource: pulumi.Resource, activity: string, details: string): void {
-  const kind = MESSAGES_VARIABLE in process.env ? "activity" : "progress";
+  const kind = isRunByDeploy() ? "activity" : "progress";
   const text = activity + protect(": ") + details;
   void log.info(formatForDeploy({ kind, text }), resource, undefined, true);
 }

@@ -9,7 +9,7 @@ import { withoutSeparators } from "./masking";
 
 /** `deploy` sets this variable, so that the program's messages have a kind. */
 export const MESSAGES_VARIABLE = "DIGITALOCEAN_SWARM_MESSAGES";
-/** The variable's value, if that `deploy` removes the separators of masking.ts. Earlier versions set `true`. */
+/** The variable's value, which names the format: that of this file, with the separators of masking.ts. */
 export const WITH_SEPARATORS = "separated";
 
 export const SCRIPT_KINDS = ["plan", "note", "warning", "error", "result"] as const;

@@ -1,11 +1,11 @@
 /** Reads the configuration in the Pulumi program, which refuses every invalid setting. */
 import * as pulumi from "@pulumi/pulumi";
 
+import type { SwarmClusterArgs } from "../cluster/args";
 import { readArguments } from "../common/arguments";
 import { log } from "../common/log";
 import { Reader } from "../common/reader";
 import { SYNONYMS } from "../common/typos";
-import type { SwarmClusterArgs } from "../compatibility/released-programs";
 import type { IgnoredSetting } from "../last-state/ignored-settings";
 import { findIgnoredSettings } from "./ignored-settings";
 import { savedValues } from "./saved-config";

@@ -4,7 +4,6 @@ import { outputsOf } from "../cluster/outputs";
 import { settingsOwnerOf } from "../cluster/restore";
 import { CLUSTER_REPOSITORY } from "../common/image-store";
 import { skipUnusedTraces } from "../common/stack-traces";
-import { addApplyToDockerApi, toCurrentArgs } from "../compatibility/released-programs";
 import { refuseRenameInConfig } from "../guards/renamed-cluster";
 import { refuseNewerState } from "../guards/state-format";
 import { STATE_FORMAT } from "../last-state/format";
@@ -63,9 +62,8 @@ export async function swarmFromConfig(options: ProgramOptions = {}): Promise<Rec
   await refuseRenameInConfig(config.name);
   const cluster = new SwarmCluster(config.name, {
     ...((await needsImageStore(config)) && { imageStore: true }),
-    ...toCurrentArgs(config.args),
+    ...config.args,
   });
-  addApplyToDockerApi(cluster);
 
   const outputs = {
     ...outputsOf(cluster),

@@ -4,9 +4,9 @@
  */
 import type * as pulumi from "@pulumi/pulumi";
 
+import type { SwarmClusterArgs } from "../cluster/args";
+import { SSH_FROM } from "../cluster/table";
 import { Reading } from "../common/reading";
-import type { SwarmClusterArgs } from "../compatibility/released-programs";
-import { FORMER_TEMPLATE, type FormerTemplateSettings } from "../compatibility/table";
 import type { SwarmIngressArgs } from "../ingress/args";
 import type { SwarmStackArgs } from "../stack/args";
 import { type AddError, getOwnProperty, isTree, mapValues, type Tree } from "../stack/compose/tree";
@@ -25,8 +25,13 @@ type StackSettings = Omit<SwarmStackArgs, "cluster" | "compose" | "variables"> &
   readonly variables?: Readonly<Record<string, string>>;
 };
 
+/** The programs in examples/ pass this key to `firewall.sshFrom`. `swarmFromConfig` refuses it. */
+interface ExampleSettings {
+  readonly sshFrom: readonly string[];
+}
+
 /** The settings that could be read. Even a required key may be missing, at any depth. */
-export type Settings = Partial<pulumi.Unwrap<SwarmClusterArgs & ProgramSettings> & FormerTemplateSettings>;
+export type Settings = Partial<pulumi.Unwrap<SwarmClusterArgs & ProgramSettings> & ExampleSettings>;
 
 const REGION_SLUG = /^[a-z]{3}\d$/;
 
@@ -76,7 +81,7 @@ export function decodeValue(value: unknown, key: string): unknown {
  * @param addError - Gets the errors that the program would report for those values.
  */
 export function readSettings(values: Readonly<Tree>, addError: AddError = ignore): Settings {
-  const table = { ...KEYS, ...FORMER_TEMPLATE };
+  const table = { ...KEYS, sshFrom: SSH_FROM };
   return new Reading(addError, ignore).keys(decodeValues(values, addError), table, "");
 }
 

@@ -1,7 +1,6 @@
 /** Declares the keys of the configuration that `swarmFromConfig` reads. */
 import { CLUSTER } from "../cluster/table";
 import { keys, names, string, type Table } from "../common/kinds";
-import { FORMER_SWARM } from "../compatibility/table";
 import { INGRESS } from "../ingress/args";
 import { STACK } from "../stack/args";
 
@@ -21,7 +20,6 @@ const without = (table: Table, ...omitted: string[]): Table =>
 export const KEYS: Table = {
   name: { kind: "string", acceptsOutput: false },
   ...CLUSTER,
-  swarm: { ...CLUSTER.swarm, keys: { ...CLUSTER.swarm.keys, ...FORMER_SWARM } },
   ingress: keys(without(INGRESS, "cluster", "name")),
   stacks: {
     ...names(keys({ ...without(STACK, "cluster"), variables: names({ ...string, isExact: true }) })),

@@ -1,5 +1,5 @@
 /** Builds the command line that runs the deployment script on the manager. */
-import { stackForAdvice, usesSeparators } from "../common/log";
+import { isRunByDeploy, stackForAdvice } from "../common/log";
 import { quote } from "../common/quote";
 import { ARCHIVE } from "../swarm/commands/script-copy";
 import { dockerPrefix, type StackContext } from "./context";
@@ -21,7 +21,7 @@ export async function deployCommandLine(context: StackContext): Promise<string> 
   const limit = 12 * (seconds + MAX_EXTRA_SECONDS) + 600;
   const stack = stackForAdvice();
   const environment = stack === undefined ? "" : `STACK_FOR_ADVICE=${quote(stack)} `;
-  const separators = usesSeparators() ? "WITH_SEPARATORS=1 " : "";
+  const separators = isRunByDeploy() ? "WITH_SEPARATORS=1 " : "";
   const prefix = dockerPrefix(context);
   // `sudo` passes on only the variables that `env` sets.
   const start = `${prefix && `${prefix}env `}${environment}${separators}`;

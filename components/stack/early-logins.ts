@@ -4,7 +4,7 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import { MESSAGES_VARIABLE } from "../common/messages";
+import { isRunByDeploy } from "../common/log";
 import { known } from "../common/run";
 import type { Login } from "../ssh/remote-program";
 import { surroundings } from "../surroundings/surroundings";
@@ -24,10 +24,9 @@ export async function logInEarly({ name, history }: StackContext, upload?: Uploa
   if (!login || !surroundings().makesOptionalRequests || pulumi.runtime.isDryRun()) return {};
 
   // `pulumi up --plan` must do what its preview has shown, so only the CLI's `deploy` may skip the scripts' upload.
-  const isRunByDeploy = MESSAGES_VARIABLE in process.env;
   return {
     store: upload?.logInEarly(login),
-    scripts: isRunByDeploy ? startScriptCheck(name, login) : undefined,
+    scripts: isRunByDeploy() ? startScriptCheck(name, login) : undefined,
   };
 }
 

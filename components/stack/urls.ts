@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "../common/errors";
-import { log, logMessage, usesSeparators } from "../common/log";
+import { isRunByDeploy, log, logMessage } from "../common/log";
 import { known, oncePerRun } from "../common/run";
 import { hasUrl, urlAt } from "../network/ports";
 import {
@@ -59,7 +59,7 @@ export function announceUrls(
   { cluster, connection, parent }: StackContext,
   compose: pulumi.Output<Compose>,
 ): void {
-  if (!usesSeparators() || pulumi.runtime.isDryRun()) return;
+  if (!isRunByDeploy() || pulumi.runtime.isDryRun()) return;
 
   pulumi.all([compose, connection, cluster?.openPorts]).apply(([{ file, urls }, { host }, open]) => {
     const running = Object.entries(file.services).filter(

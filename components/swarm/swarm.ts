@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { readArguments, warnOfUnknownKeys } from "../common/arguments";
 import { introduceProgram } from "../common/deploy-session";
+import type { Lenient } from "../common/lenient";
 import { sortUnknownKeys } from "../common/misplaced";
 import { Reader } from "../common/reader";
 import { orLastValue } from "../common/skipped";
@@ -100,12 +101,12 @@ export class Swarm extends pulumi.ComponentResource {
    */
   public constructor(
     name: string,
-    args: SwarmArgs | ClusterSwarmArgs,
+    args: Lenient<SwarmArgs> | ClusterSwarmArgs,
     opts?: pulumi.ComponentResourceOptions,
   ) {
     const unknownKeys: string[] = [];
     const resolved =
-      "internal" in args ? { ...args, ...args.internal } : resolveArgs(name, args, unknownKeys);
+      "internal" in args ? { ...args, ...args.internal } : resolveArgs(name, args as SwarmArgs, unknownKeys);
     const { misplaced, unknown } = sortUnknownKeys(unknownKeys, args, SWARM);
     const identity = { type: "Swarm", name, errorPrefix: `Swarm "${name}"` } as const;
     super(

@@ -20,6 +20,11 @@ export const nodeIds: pulumi.Output<string[]> = cluster.managers.apply(nodes => 
 export const swarmOf = (swarm: SwarmArgs): pulumi.Output<string> => new Swarm("rack", swarm).clusterId;
 export const keyOf = (stack: pulumi.StackReference): pulumi.Output<string | undefined> =>
   clusterFromStack(stack).dockerApi.apply(api => api?.key);
+const offices: readonly string[] = ["192.0.2.7/32"];
+export const withReadOnlyLists = (swarm: SwarmArgs) => [
+  new SwarmCluster("demo", { ...args, firewall: { sshFrom: offices } }),
+  new Swarm("rack", { ...swarm, options: { addressPools: offices } }),
+];
 export const portOf = (stack: pulumi.StackReference): pulumi.Output<number> => clusterFromStack(stack).sshPort;
 export const faultsOf = (error: unknown): string =>
   error instanceof InvalidArgsError ? error.faults.map(({ path }) => path).join() : "";

@@ -1,10 +1,11 @@
+/** The configurations in the last release's manual keep working. */
 import { spawnSync } from "node:child_process";
 import * as path from "node:path";
 
-import { validate } from "../../components";
 import { readConfig } from "../../components/program/config";
 import { type Example, examplesIn, keysOf } from "../docs/yaml-examples";
 import { needing } from "../needs";
+import { faultsOf } from "../unit/helpers/cluster";
 import { configure, GOOD } from "../unit/helpers/stack-config";
 import { commitOf, hasReleased, RELEASED, type Version } from "./released-program";
 
@@ -23,17 +24,15 @@ function configurationsOf(version: Version): Example[] {
   ];
 }
 
-const all = RELEASED.filter(hasReleased).flatMap(configurationsOf);
+const all = RELEASED.slice(-1).filter(hasReleased).flatMap(configurationsOf);
 needing("history").each(all.length > 0 ? all : [{ place: "none", text: "" }])(
   "$place is still a sound configuration",
   async ({ text }) => {
-    // The README of 0.5.0 sets the registry's password with a command.
-    const completed = text.replace("username: me }", "username: me, password: secret }");
-    const given = Object.fromEntries(keysOf(completed)) as Record<string, object>;
+    const given = Object.fromEntries(keysOf(text)) as Record<string, object>;
     // Users add their own address.
     const firewall = { sshFrom: ["203.0.113.7/32"], ...given.firewall };
     await configure({ ...GOOD, ...given, firewall });
     const { name, args } = readConfig();
-    expect(validate(name, args)).toEqual([]);
+    expect(faultsOf(name, args)).toEqual([]);
   },
 );

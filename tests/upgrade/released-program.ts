@@ -8,8 +8,8 @@ import { managers, workers } from "../e2e/scenarios/cluster/configs";
 const ROOT = path.join(__dirname, "../..");
 
 /**
- * The commit of each released version, oldest first. The programs, configurations and stacks of these versions must keep
- * working. All other code calls a release by its version.
+ * The commit of each released version, oldest first. What these versions have stored must stay
+ * readable. All other code calls a release by its version.
  */
 const COMMITS = {
   "0.1.0": "6a7ebbe",

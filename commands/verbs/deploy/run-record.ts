@@ -5,7 +5,7 @@ import * as path from "node:path";
 import { RECORD_VARIABLE, type RecordEntry } from "../../../components/common/run-record";
 import { PrivateFolder } from "../../../components/ssh/private-folder";
 
-/** What the program records during one run of Pulumi. The program of an earlier version records nothing. */
+/** What the program records during one run of Pulumi. */
 export class RunRecord {
   private readonly file = path.join(new PrivateFolder().path, "record");
   /** The variables that make the program write to this record. */

@@ -4,7 +4,7 @@ import type { EngineEvent } from "@pulumi/pulumi/automation";
 import { addStackFlag } from "../../../components/common/advice";
 import { announcedStack } from "../../common/print";
 import { mapWords } from "./layout";
-import { isDeployment, isInIngress, STACK_TYPE, stackNameOf } from "./urns";
+import { isDeployment, stackNameOf } from "./urns";
 
 const RESULTS = {
   waiting: "not deployed, because the update stopped before this stack",
@@ -88,12 +88,7 @@ export class Stacks {
   public onEvent({ resourcePreEvent, resOutputsEvent }: EngineEvent): void {
     const step = (resourcePreEvent ?? resOutputsEvent)?.metadata;
     const stack = step && this.of(step.urn);
-    if (!step || !stack) return;
-
-    // The program of an earlier version declares no stacks.
-    if (step.type === STACK_TYPE && step.op !== "delete" && !isInIngress(step.urn))
-      this.applications.add(stack);
-    if (!isDeployment(step.urn)) return;
+    if (!step || !stack || !isDeployment(step.urn)) return;
 
     if (step.op === "same") stack.state = "unchanged";
     else if (["create", "create-replacement", "update"].includes(step.op))

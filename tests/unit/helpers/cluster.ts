@@ -1,9 +1,20 @@
 import type * as pulumi from "@pulumi/pulumi";
 
-import { SwarmCluster, type SwarmClusterArgs } from "../../../components";
+import { type Fault, InvalidArgsError, SwarmCluster, type SwarmClusterArgs } from "../../../components";
+import { resolve } from "../../../components/cluster/resolve";
+import type { Lenient } from "../../../components/common/lenient";
 import { type MockOptions, quiet, type Recording, startRecording } from "./mocks";
 
-export { validate as faultsOf } from "../../../components";
+/** Returns all validation errors in the arguments of a cluster. */
+export function faultsOf(name: string, args: Lenient<SwarmClusterArgs>): Fault[] {
+  try {
+    resolve(name, args as SwarmClusterArgs);
+    return [];
+  } catch (error) {
+    if (error instanceof InvalidArgsError) return [...error.faults];
+    throw error;
+  }
+}
 
 /** Three managers and two workers. */
 export const CLUSTER: SwarmClusterArgs = {

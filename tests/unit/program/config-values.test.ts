@@ -1,5 +1,5 @@
-import { validate } from "../../../components";
 import { readConfig } from "../../../components/program/config";
+import { faultsOf } from "../helpers/cluster";
 import { configure, faults, GOOD, setPath } from "../helpers/stack-config";
 
 /** A key, what people write there, and what it is taken for. */
@@ -99,7 +99,7 @@ function written(path: string, text: string): Record<string, unknown> {
 test.each(MEANT)("%s: %j is taken as it is meant", async (path, text, meant) => {
   await configure(written(path, text));
   const { name, args } = readConfig();
-  expect(validate(name, args)).toEqual([]);
+  expect(faultsOf(name, args)).toEqual([]);
   if (meant !== undefined) expect(at(args, path)).toEqual(meant);
 });
 
@@ -108,7 +108,7 @@ test.each(REFUSED)("%s: %j is refused, and the error says what to do", async (pa
   const found = Object.values(await faults(values));
   if (found.length === 0) {
     const { name, args } = readConfig();
-    found.push(...validate(name, args).map(fault => fault.reason));
+    found.push(...faultsOf(name, args).map(fault => fault.reason));
   }
   expect(found).not.toEqual([]);
   for (const one of found) expect(one).toMatch(reason);

@@ -97,7 +97,6 @@ const EVERYTHING = {
     unlockKeyRotation: 3,
     reconcile: "again",
     generation: 2,
-    rejoin: "before",
     encryptedOverlays: false,
   },
   backup: {
@@ -253,6 +252,11 @@ describe("errors", () => {
     expect(found.manager).toMatch(
       /^is not a key of this program; the valid keys are name, region, managers, workers, /,
     );
+  });
+
+  test("a key that was removed is unknown", async () => {
+    const found = await faults({ ...GOOD, swarm: { rejoin: "again" } });
+    expect(found["swarm.rejoin"]).toMatch(/^is not a key of this program; the valid keys are .*reconcile/);
   });
 
   test("all validation errors come in one message, which the CLI prints without a stack trace", async () => {

@@ -3,19 +3,13 @@ import * as path from "node:path";
 
 import { imageOf } from "../../build/dockerfile";
 import { ErrorCollector } from "../errors";
-import { Disk, within } from "../load/disk";
+import { Disk } from "../load/disk";
 import { lenientEntries } from "../load/env-lines";
-import { isFile } from "../load/files";
 import type { ComposeFile } from "../table";
 import { getOwnProperty, treeOf } from "../tree";
 import type { TranslationContext } from "./context";
-import { type DeployedService, discardedMounts } from "./discarded";
-import { isLocal } from "./folder-kinds";
-import { isInside } from "./folders";
+import type { DeployedService } from "./discarded";
 import { mountedCopies, setValue } from "./stored-copies";
-
-/** The config that `init` of version 0.7.0 mounts in place of an application's `.env`. */
-const EMPTY_ENV_FILE = "empty-env-file";
 
 /** A name in a local file that production lacks: in a service, or else as a variable of the compose files. */
 interface Missing {
@@ -83,7 +77,7 @@ export class LocalVariables {
    * production.
    */
   private missingIn(service: DeployedService): Missing[] {
-    const { disk, project } = this.translation;
+    const { disk } = this.translation;
     const mounted = mountedCopies(service, this.compose, this.translation).filter(file =>
       disk.isEnvFile(file),
     );
@@ -105,7 +99,7 @@ export class LocalVariables {
       ...discardedEnvFiles(service).filter(file => !listed.includes(file)),
     ];
     // An application that loads the file itself keeps the values of its image's `ENV`.
-    const missingFromMounts = [...mounted, ...emptiedEnvFiles(service, project)]
+    const missingFromMounts = mounted
       .flatMap(missingFrom)
       .filter(({ name }) => !service.build || !Object.hasOwn(imageOf(service.build).environment, name));
     return [...unread.flatMap(missingFrom), ...missingFromMounts];
@@ -173,22 +167,3 @@ const discardedEnvFiles = ({ discarded }: DeployedService): string[] =>
   discarded.flatMap(({ key, item }) =>
     key === "env_file" && typeof item.path === "string" ? path.resolve(item.path) : [],
   );
-
-/**
- * Returns the local `.env` that the config `EMPTY_ENV_FILE` replaces in a service's container, in a list of at most
- * one path. A source mount or the build would have put that file at the config's target.
- */
-function emptiedEnvFiles(service: DeployedService, project: string): string[] {
-  const target = service.declared.configs?.find(({ source }) => source === EMPTY_ENV_FILE)?.target;
-  if (!target) return [];
-
-  const image = service.build && imageOf(service.build);
-  const mounts = discardedMounts(service)
-    .filter(isLocal)
-    .map(mount => ({ from: within(project, mount.source ?? ""), to: mount.target ?? "" }));
-  return [...mounts, ...(image?.copies ?? []), ...(image?.inputs ?? [])]
-    .filter(({ to }) => isInside(target, to))
-    .map(({ from, to }) => path.resolve(from, path.relative(to, target)))
-    .filter(isFile)
-    .slice(0, 1);
-}

@@ -145,7 +145,7 @@ test("two stacks with the same warning each show that warning", () => {
 test("a failed update ends with the result of each stack, including a stack that was never started", () => {
   const narrator = new Narrator(new Screen(), false);
   const events = [
-    diagnostic("info", "declared-stack: blog"),
+    ...["blog", "docs", "shop", "wiki"].map(name => diagnostic("info", `declared-stack: ${name}`)),
     ...["docs", "shop", "wiki"].map(name => step("same", STACK, name)),
     step("same", SCRIPT, "docs-stack-deploy"),
     step("create-replacement", SCRIPT, "shop-stack-deploy"),

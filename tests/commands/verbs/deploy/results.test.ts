@@ -60,6 +60,7 @@ const SAME_NODES = swarm(WORKERS, WORKERS);
 function stack(name: string, op = "same"): object[] {
   const urn = `urn:pulumi:prod::shop::${STACK}::${name}`;
   return [
+    { diagnosticEvent: { severity: "info", message: `declared-stack: ${name}` } },
     ...step("same", STACK, name),
     ...step(op === "same" ? op : "update", `${STACK}$command:local:Command`, `${name}-stack-mounts`),
     ...step(op, `${STACK}$${UPLOAD}`, `${name}-stack-scripts`),

@@ -9,7 +9,7 @@ import { Narrator } from "../../../../commands/verbs/deploy/narrator";
 import { Screen } from "../../../../commands/verbs/deploy/screen";
 import { Unmasker } from "../../../../commands/verbs/deploy/unmasker";
 import { introduceProgram } from "../../../../components/common/deploy-session";
-import { formatForDeploy, logMessage } from "../../../../components/common/log";
+import { formatForDeploy } from "../../../../components/common/log";
 import { type Message, MESSAGES_VARIABLE, WITH_SEPARATORS } from "../../../../components/common/messages";
 import { needing } from "../../../needs";
 
@@ -162,13 +162,4 @@ needing("python")("a secret in the text of a message stays masked", () => {
   expect(screen).not.toContain("s3cret");
   expect(screen).toContain("sets [secret]");
   expect(screen).not.toContain("warning");
-});
-
-test("the `deploy` of an earlier version gets only messages that it can read", () => {
-  process.env[MESSAGES_VARIABLE] = "true";
-  const info = jest.spyOn(pulumi.log, "info").mockClear();
-  logMessage(undefined, { kind: "unchecked-url", text: "a" });
-  logMessage(undefined, { kind: "declared-stack", text: "shop" });
-
-  expect(info.mock.calls.map(([text]) => text)).toEqual(["declared-stack: shop"]);
 });

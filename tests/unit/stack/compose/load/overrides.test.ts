@@ -112,7 +112,7 @@ describe("an env file that variables have replaced", () => {
       {
         ".env": env,
         ".dockerignore": ".env",
-        "compose.top.yaml": `configs: { empty-env-file: { content: "#" } }\n${top}`,
+        "compose.top.yaml": top || "services: {}",
       },
       { envFiles: [], variables: { A: "a", ...variables } },
     ).warnings;
@@ -120,7 +120,6 @@ describe("an env file that variables have replaced", () => {
   test.each([
     ["env_file: .env", RESET],
     ['command: "${NEW:-false}"', COPIED],
-    ["", `configs: [{ source: empty-env-file, target: /app/.env }], ${COPIED}`],
   ])("with %j and %j, a new name is reported until either advice is followed", (keys, override) => {
     expect(warnings(keys, override, "A=1")).toEqual([]);
     const env = "A=1\nNEW=true";
