@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # For join.sh: repairs a former member that does not work, without knowing the cause. It first gets the engine to run, and
 # then restarts the engine. If that does not help, it sets the swarm folder aside, so that join.sh joins the host as a new node.
+# `status` predicts these decisions, so add a new one to tests/repair-cases.ts.
 # Besides the input of join.sh, it needs what the managers have just reported. Without that, it repairs only the engine.
 #   LISTED: this host's entries in the node list, as words "ID:ROLE:works" or "ID:ROLE:down", or the word "nothing".
 #   IS_SPARE: set if the other managers keep a leader without this host.

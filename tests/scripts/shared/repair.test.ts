@@ -2,6 +2,8 @@
 import { existsSync, readdirSync } from "node:fs";
 
 import type { Inputs } from "../../../components/swarm/commands/script";
+import { repairFacts } from "../../../components/swarm/membership/repair-facts";
+import { type EngineState, REPAIR_CASES } from "../../repair-cases";
 import { refuse } from "../helpers/engine-objects";
 import { FakeHost } from "../helpers/fake-host";
 import { bootstrap } from "../helpers/generation-hosts";
@@ -71,6 +73,36 @@ function expectUntouched(host: FakeHost): void {
   expect(host.calls().filter(call => /^systemctl (restart|stop|kill).* docker\./.test(call))).toEqual([]);
   expect([host.read(STATE), host.engine.changes]).toEqual(["{}", []]);
 }
+
+test.each(REPAIR_CASES)("$title", async ({ name, role, engine, decision, obstacle, members }) => {
+  const member: Engine = { state: "active", nodeId: `id-of-${name}`, manager: role === "manager" };
+  const engines: Record<EngineState, Engine> = {
+    active: member,
+    noLeader: { ...member, hasLeader: false },
+    pending: { ...member, state: "pending" },
+    error: FAILING,
+    left: { state: "inactive" },
+    locked: { state: "locked" },
+    hanging: { down: true },
+  };
+  const host = hostWith(engines[engine]).node(`id-of-${name}`, { Role: role, Reachability: "unreachable" });
+  if (obstacle === "the node's disk is full") host.write("bin/df", "#!/bin/bash\necho; echo 4096 12%");
+
+  const time = Math.floor(Date.now() / 1000) + (obstacle === "the node's clock is wrong" ? 86_400 : 0);
+  const survey = { nodes: members, paths: [], tokens: { worker: "", manager: "" }, unlockKey: "", time };
+  const address = members.find(listed => listed.name === name)?.address || "10.110.0.99:2377";
+  const { code, stderr } = await repair(host, {
+    ...repairFacts(survey, { name, hostname: name, address }, 3),
+    WORKING_MANAGERS:
+      obstacle === "the node cannot reach a manager" ? await nobody() : (await listen()).address,
+  });
+
+  expect([code !== 0 ? "refuses" : restartsOf(host) > 0 ? "repairs" : "ignores", stderr]).toEqual([
+    decision,
+    stderr,
+  ]);
+  if (decision !== "repairs") expectUntouched(host);
+});
 
 describe("a working member is not touched", () => {
   test.each<[string, Engine, Partial<Inputs["join"]>]>([

@@ -11,6 +11,7 @@ import type { Cluster } from "../../../../commands/pulumi/cluster";
 import { clusterOf } from "../../../../commands/pulumi/current-cluster";
 import { tooSlow } from "../../../../commands/remote/ssh";
 import { buildReport, formatReport } from "../../../../commands/verbs/status/report";
+import { type EngineState, REPAIR_CASES } from "../../../repair-cases";
 import { checked, CLUSTER, engineNode, found, HOST, membersOf, NOW, OUTPUTS } from "../../helpers/fixtures";
 
 const REPAIR = "Set `swarm.reconcile` to another value and deploy";
@@ -91,6 +92,35 @@ function withProbe(view: ClusterView, name: string, unreached: readonly string[]
 const said = (view: ClusterView, cluster = WITHOUT_AUTOLOCK) =>
   buildReport(cluster, view, NOW).findings.map(({ what, todo }) => `${what}. ${todo}`);
 const one = (pattern: RegExp) => [expect.stringMatching(pattern) as string];
+
+test.each(REPAIR_CASES)(
+  "`status` knows that $title",
+  ({ name, role, engine, decision, obstacle, members }) => {
+    const engines: Record<EngineState, HostView> = {
+      active: role === "manager" ? LEADING : HOST,
+      noLeader: LEADERLESS,
+      pending: engineIn({ LocalNodeState: "pending" }),
+      error: failsWith("something that nobody has seen"),
+      left: LEFT,
+      locked: LOCKED,
+      hanging: { ...HOST, engine: undefined },
+    };
+    const disk = { kind: "space", about: name, what: "the disk is 100 % full", todo: "Free some space" };
+    const fullDisk =
+      obstacle === "the node's disk is full" && ({ fullDisk: "space", problems: [disk] } as const);
+    const down = members.filter(({ works }) => !works).map(listed => listed.name);
+    const nodes = members.map(listed => (listed.works ? engineNode(listed.name) : listedAsDown(listed.name)));
+
+    let view = withLeader(down, { [name]: { ...engines[engine], ...fullDisk } }, { nodes, members });
+    view = withProbe(view, name, obstacle === "the node cannot reach a manager" ? MANAGERS : []);
+    if (obstacle === "the node's clock is wrong") view = withClocks(view, { [name]: -86_400 });
+
+    const { findings } = buildReport(WITHOUT_AUTOLOCK, view, NOW);
+    const advice = findings.filter(({ about }) => about === name).map(({ todo }) => todo);
+    expect([advice.join().includes(REPAIR), advice]).toEqual([decision === "repairs", advice]);
+    if (decision === "refuses") expect(advice).not.toEqual([]);
+  },
+);
 
 describe.each(["manager-0", "manager-2", "web-0"])("%s", name => {
   const broken = (host: HostView) => ({
