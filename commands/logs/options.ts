@@ -1,5 +1,6 @@
 /** Reads the options of `logs`, which has those of `docker service logs`. */
 import { CommandFailed } from "../common/process";
+import { parseTime } from "../common/time";
 
 export interface LogOptions {
   readonly follow?: boolean;
@@ -19,7 +20,6 @@ const UNIT_SECONDS: Readonly<Record<string, number>> = {
   w: 604_800,
 };
 const DURATION = /(\d*\.?\d+)([num]?s|[mhdw])/g;
-const TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d)(:\d\d(?::\d\d(?:\.\d+)?)?)?)?(Z|[+-]\d\d:\d\d)?$/;
 
 /** Validates `--tail`, and returns a number of lines or `all`. */
 export function parseTail({ since, tail = since === undefined ? "100" : "all" }: LogOptions): string {
@@ -45,12 +45,10 @@ export function parseSince({ since }: LogOptions): number | null {
   // A Unix time.
   if (/^\d{1,10}(\.\d+)?$/.test(text)) return Math.max(1, Number(text));
 
-  // A date with an optional time and zone. A day that does not exist, such as February 30, is rejected.
-  const [, day = "", hour = "00", rest = ":00", zone = "Z"] = TIME.exec(text) ?? [];
-  const time = Date.parse(`${day}T${hour}${rest}${zone}`);
-  if (Number.isNaN(time) || !new Date(day).toISOString().startsWith(day))
+  const time = parseTime(text, "first");
+  if (!time)
     throw new CommandFailed(
       `--since: "${text}" is neither a duration such as 10m or 7d, nor a time in UTC such as 2026-12-24T18:00`,
     );
-  return Math.max(1, time / 1000);
+  return Math.max(1, time.getTime() / 1000);
 }

@@ -2,7 +2,7 @@ import type { Command } from "@commander-js/extra-typings";
 
 import { verb } from "./action";
 import { JSON_FLAG, YES_FLAG } from "./options";
-import { parseTime } from "./time";
+import { parseAt } from "../common/time";
 
 const FILE = "volumes/volumes";
 const NAME = [
@@ -94,7 +94,7 @@ function addBackups(volumes: Command<[], { json?: true }>): void {
       "volumes or paths, optionally followed by their node; by default all data that no node has",
       (name: string, earlier?: readonly string[]) => [...(earlier ?? []), NAME[2](name)],
     )
-    .option("--at <time>", "use the last backup up to this day or time in UTC, such as 2026-12-24", parseTime)
+    .option("--at <time>", "use the last backup up to this day or time in UTC, such as 2026-12-24", parseAt)
     .option("--as <name>", "restore into this volume or path instead", NAME[2])
     .option(FROM[0], "the node whose backups to use, if several nodes had data with this name")
     .option(...PREFIX)

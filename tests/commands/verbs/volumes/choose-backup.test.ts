@@ -1,4 +1,4 @@
-import { parseTime } from "../../../../commands/usage/time";
+import { parseAt } from "../../../../commands/common/time";
 import { type Backup, backupsText } from "../../../../commands/verbs/volumes/backups";
 import {
   backupWarnings,
@@ -13,11 +13,12 @@ test.each([
   ["2026-12-24", "2026-12-24T23:59:59Z"],
   [" 2026-12-24 18:00", "2026-12-24T18:00:59Z"],
   ["2026-12-24T18:00:07Z", "2026-12-24T18:00:07Z"],
-])("--at %j ends at %s", (text, time) => expect(parseTime(text)).toBe(time));
+  ["2026-12-24t18:00+01:00", "2026-12-24T17:00:59Z"],
+  ["2026-12-24T18:00:07.900Z", "2026-12-24T18:00:07Z"],
+])("--at %j ends at %s", (text, time) => expect(parseAt(text)).toBe(time));
 
-test.each(["yesterday", "2026-02-30", "24.12.2026", "2026-12-24T18:00+01:00", ""])(
-  "--at %j is refused",
-  text => expect(() => parseTime(text)).toThrow("is not a time in UTC"),
+test.each(["yesterday", "2026-02-30", "24.12.2026", "2026-12-24T25:00", ""])("--at %j is refused", text =>
+  expect(() => parseAt(text)).toThrow("is not a time in UTC"),
 );
 
 const listOf = (backups: Backup[]) => ({ prefix: "prod", backups, errors: [], off: [], deleted: [] });
@@ -37,8 +38,8 @@ function choose(changes: Partial<Backup>, options: RestoreOptions = {}): string 
 }
 
 test("the newest backup until a time is chosen, also after a move", () => {
-  expect([choose({ node: "b" }), choose({}, { at: parseTime("2026-12-01") })]).toEqual(["second", "first"]);
-  expect(() => choose({}, { at: parseTime("2026-11-30") })).toThrow("there is no backup of rows up to");
+  expect([choose({ node: "b" }), choose({}, { at: parseAt("2026-12-01") })]).toEqual(["second", "first"]);
+  expect(() => choose({}, { at: parseAt("2026-11-30") })).toThrow("there is no backup of rows up to");
 });
 
 test("the user chooses if the newest backup is empty, or if two nodes had their own copies", () => {
@@ -53,7 +54,7 @@ test.each([
   ["2026-12-02", "first"],
   ["2026-12-02T00:00:00Z", "second"],
 ])("with an incomplete second backup, --at %s chooses the %s", (at, id) =>
-  expect(choose({ isIncomplete: true }, { at: at && parseTime(at) })).toBe(id),
+  expect(choose({ isIncomplete: true }, { at: at && parseAt(at) })).toBe(id),
 );
 
 test("the advised time selects the backups of one night, though they are seconds apart", () => {
