@@ -2,6 +2,7 @@
 import { apiLoginOf } from "../pulumi/api-login";
 import type { Config, ConfigEntries } from "../pulumi/config";
 import type { StateResource } from "../pulumi/state";
+import { isDefaultProvider } from "../../components/common/default-provider";
 
 /** Where a token was found. */
 export type TokenSource =
@@ -41,8 +42,7 @@ function loginOf(settings: ConfigEntries, source: TokenSource): Login | undefine
 
 /** Returns the name of a provider that a program has created, or `undefined` for Pulumi's default provider. */
 export function ownProviderName({ urn }: StateResource): string | undefined {
-  const name = urn.slice(urn.lastIndexOf("::") + 2);
-  return /^default(_\d|$)/.test(name) ? undefined : name;
+  return isDefaultProvider(urn) ? undefined : urn.slice(urn.lastIndexOf("::") + 2);
 }
 
 /** Names a token by its source. */

@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { reasonOf } from "./errors";
 import { log } from "./log";
 import { known } from "./run";
+import { isDefaultProvider } from "./default-provider";
 
 /** The function of the engine with which all SDKs read a resource that this run has registered. */
 const GET_RESOURCE = "pulumi:pulumi:getResource";
@@ -21,7 +22,7 @@ export async function providerOf(resource: pulumi.CustomResource): Promise<UsedP
     const answer = (await pulumi.runtime.invoke(GET_RESOURCE, { urn: resourceUrn })) as { provider: string };
     // The engine appends the provider's ID to its URN.
     const urn = answer.provider.slice(0, answer.provider.lastIndexOf("::"));
-    return { urn, isDefault: /::default_\d+_\d+_\d+[^:]*$/.test(urn) };
+    return { urn, isDefault: isDefaultProvider(urn) };
   } catch (error) {
     // With `--continue-on-error`, the program goes on after the resource's creation has failed.
     void log.debug(`could not read the provider of ${resourceUrn}: ${reasonOf(error)}`);

@@ -56,6 +56,12 @@ describe("a program with its own provider", () => {
     expect(other.requests.filter(({ line }) => !line.startsWith("GET"))).toEqual([]);
   });
 
+  test("a provider that the program has named `default` is its own too", async () => {
+    const stack = await new StackInLab(team, "default").deploy();
+    await expire("stored-token");
+    expect((await run(stack, "status")).output).toContain('provider "default"');
+  });
+
   test("the provider of a reserved IP does not choose the account", async () => {
     const stack = await new StackInLab(team, "team").deploy();
     const extra = await new StackInLab(other, "digitalocean-swarm-reserved-ips", "of-other").begin();
