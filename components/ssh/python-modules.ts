@@ -7,7 +7,6 @@ import * as path from "node:path";
 import { deflateSync } from "node:zlib";
 
 const SCRIPTS = path.join(__dirname, "../scripts");
-const IMPORT = /^ *(?:import ([\w.]+)|from ([\w.]+) import (\([^)]*\)|.*))/gm;
 
 /** Python code that makes the modules on the first line of stdin importable. */
 export const IMPORTER = `import binascii, json, sys, zlib
@@ -16,7 +15,7 @@ sources = json.loads(zlib.decompress(binascii.a2b_base64(sys.stdin.readline())))
 class Importer:
     def find_spec(self, name, *_):
         return ModuleSpec(name, self, is_package=True) if name in sources else None
-    def get_source(self, name): return sources[name]
+    def get_source(self, name): return sources.get(name)
     def create_module(self, _):
         return None
     def exec_module(self, module):
@@ -25,6 +24,8 @@ sys.meta_path.insert(0, Importer())`;
 
 /** Compresses the source of these Python modules and of all their imports into one line for {@link IMPORTER}. */
 export function packModules(...names: readonly string[]): string {
+  const imports = patternOf("IMPORT");
+  const members = patternOf("MEMBER");
   const sources: Record<string, string> = {};
   // A Set also iterates over the entries that are added meanwhile.
   const modules = new Set(names);
@@ -34,13 +35,19 @@ export function packModules(...names: readonly string[]): string {
     sources[name] = source;
     // Add the parent package, and everything that an `import X` or a `from X import Y` names.
     modules.add(name.replace(/\.\w+$/, ""));
-    for (const [, plain, from = plain ?? "", members = ""] of source.matchAll(IMPORT)) {
+    for (const [, plain, from = plain ?? "", list = ""] of source.matchAll(imports)) {
       modules.add(from);
-      // Leave out aliases, and classes, which a case-insensitive file system could mistake for modules.
-      for (const member of members.match(/(?<! as )\b[a-z_]\w*/g) ?? []) modules.add(`${from}.${member}`);
+      for (const member of list.match(members) ?? []) modules.add(`${from}.${member}`);
     }
   }
   return deflateSync(JSON.stringify(sources)).toString("base64");
+}
+
+/** Returns a pattern of scripts/nodes/code.py, which defines what counts as an import. */
+function patternOf(name: "IMPORT" | "MEMBER"): RegExp {
+  const pattern = new RegExp(`^${name} = r"(.+)"$`, "m").exec(readModuleSource("nodes.code") ?? "")?.[1];
+  if (pattern === undefined) throw new Error(`nodes/code.py lacks the pattern ${name}`);
+  return new RegExp(pattern, "gm");
 }
 
 /**

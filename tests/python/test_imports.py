@@ -84,11 +84,11 @@ def test_the_inline_python_of_shell_scripts_finds_its_imports(installed):
 
 
 @pytest.mark.parametrize("module", [name for name in STARTED_MODULES if name.startswith("images.")])
-def test_the_image_store_installs_all_that_it_imports(tmp_path, module):
-    for folder, pattern in matches(r'--target-directory "\$STORE_SCRIPTS/(\w+)" (\S+)'):
-        (tmp_path / folder).mkdir(exist_ok=True)
-        for file in SCRIPTS.glob(pattern):
-            shutil.copy(file, tmp_path / folder)
+def test_the_image_store_installs_all_that_it_imports(installed, tmp_path, module):
+    (command,) = matches(r"files=\$\(python3 (.* nodes\.code .*)\)")
+    for file in subprocess.check_output([sys.executable, *command.split()], cwd=installed, text=True).split():
+        (tmp_path / file).parent.mkdir(exist_ok=True)
+        shutil.copy(installed / file, tmp_path / file)
 
     assert_runs(tmp_path, *imports_of(file_of(module)))
 

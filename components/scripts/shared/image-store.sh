@@ -16,9 +16,9 @@ install_store() {
   require_python "the image store"
   require_package nft "keeps containers from the image store" nftables
   id "$STORE" &>/dev/null || useradd --system --user-group --no-create-home --shell /usr/sbin/nologin "$STORE"
-  install -D --mode 644 --target-directory "$STORE_SCRIPTS/images" images/*.py
-  install -D --mode 644 --target-directory "$STORE_SCRIPTS/release" release/index.py
-  install -D --mode 644 --target-directory "$STORE_SCRIPTS/shared" shared/*.py
+  local files file
+  files=$(python3 -ES -m nodes.code images.serve images.receive)
+  for file in $files; do install -D --mode 644 "$file" "$STORE_SCRIPTS/$file"; done
   write_store_guard "$3"
 
   local sockets=("$STORE-engine.socket")

@@ -1,8 +1,10 @@
 /** Imports each module that the CLI sends to a host. tests/python/test_imports.py checks the other modules. */
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
+import { inflateSync } from "node:zlib";
 
 import { HANDLERS } from "../../../../commands/remote/requests";
 import { IMPORTER, packModules } from "../../../../components/ssh/python-modules";
+import { SCRIPTS } from "../../../../components/swarm/commands/script-archive";
 
 /** Runs Python code that can import only the standard library and the packed modules. */
 function runPacked(modules: string[], code: string): { status: number | null; stderr: string } {
@@ -25,4 +27,16 @@ test.each([...new Set(handlers.map(([module]) => module))])("%s is packed with i
 
 test("cli.relay is packed with its imports", () => {
   expect(runPacked(["cli.relay"], "import cli.relay")).toEqual({ status: 0, stderr: "" });
+});
+
+test("the nodes find the same imports as the CLI, both in their files and in the modules that the CLI has sent", () => {
+  const modules = ["cli.main", "nodes.code", ...handlers.map(([module]) => module)];
+  const packed: unknown = JSON.parse(inflateSync(Buffer.from(packModules(...modules), "base64")).toString());
+  const code = `import json\nfrom nodes.code import sources_of\nprint(json.dumps(sources_of(*${JSON.stringify(modules)})))`;
+  const options = { input: `${packModules(...modules)}\n`, maxBuffer: 2 ** 26, timeout: 120_000 };
+
+  const inFiles = execFileSync("python3", ["-BES", "-c", code], { ...options, input: "", cwd: SCRIPTS });
+  const inMemory = execFileSync("python3", ["-BIS", "-c", `${IMPORTER}\n${code}`], options);
+  expect(JSON.parse(inFiles.toString())).toEqual(packed);
+  expect(JSON.parse(inMemory.toString())).toEqual(packed);
 });
