@@ -1,9 +1,9 @@
+import { once } from "node:events";
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { gunzipSync } from "node:zlib";
 
-import { parseTar } from "nanotar";
+import { Parser } from "tar";
 
 import {
   BOUNDS,
@@ -101,14 +101,29 @@ test("the scripts' default time limits are those that the program assumes", () =
   expect(read("shared/swarm.py")).toContain(`"LOCK_SECONDS", "${BOUNDS.LOCK_SECONDS}"`);
 });
 
+async function archivedFiles() {
+  const files: Promise<{ name: string; mtime?: number; text: string }>[] = [];
+  const parser = new Parser({
+    strict: true,
+    onReadEntry(entry) {
+      const file = { name: entry.path, mtime: entry.mtime?.getTime() };
+      files.push(entry.concat().then(data => ({ ...file, text: data.toString() })));
+    },
+  });
+  const ended = once(parser, "end");
+  parser.end(readFileSync(await scriptArchive().path));
+  await ended;
+  return Promise.all(files);
+}
+
 test("scripts with different contents have different times in the archive, so that Python recompiles them", async () => {
-  const files = parseTar(gunzipSync(readFileSync(await scriptArchive().path)));
+  const files = await archivedFiles();
   expect(files.length).toBeGreaterThan(100);
-  expect(new Set(files.map(file => file.attrs?.mtime)).size).toBe(new Set(files.map(file => file.text)).size);
+  expect(new Set(files.map(file => file.mtime)).size).toBe(new Set(files.map(file => file.text)).size);
 });
 
 test("the archive has every folder from which its scripts import", async () => {
-  const files = parseTar(gunzipSync(readFileSync(await scriptArchive().path)));
+  const files = await archivedFiles();
   const omitted = readdirSync(SCRIPTS).filter(
     entry => !files.some(({ name }) => name.split("/")[0] === entry),
   );

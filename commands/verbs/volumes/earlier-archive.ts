@@ -6,10 +6,10 @@ import { closeSync, fstatSync, openSync, readdirSync, readlinkSync, readSync, st
 import { homedir } from "node:os";
 import * as path from "node:path";
 
+import { BLOCK_BYTES, parseHeader } from "./tar-header";
+
 const PART = ".part";
-const BLOCK_BYTES = 512;
-/** The types of a folder and of an extended header. */
-const TYPES_WITHOUT_FILE = ["5", "x"];
+const TYPES_WITHOUT_FILE = ["Directory", "ExtendedHeader"];
 
 /** Returns the path of the archive that the output to this file descriptor will replace, if that archive has files. */
 export function earlierArchiveOf(descriptor: number): string | undefined {
@@ -36,21 +36,17 @@ function partFileOf(descriptor: number): string | undefined {
   });
 }
 
-/**
- * Returns whether a file has no bytes, or is a tar archive of nothing but folders.
- * https://pubs.opengroup.org/onlinepubs/9799919799/utilities/pax.html#tag_20_94_13_06
- */
+/** Returns whether a file has no bytes, or is a tar archive of nothing but folders. */
 function isEmptyArchive(file: string): boolean {
   const descriptor = openSync(file, "r");
   try {
     for (let position = 0; ;) {
-      const header = Buffer.alloc(BLOCK_BYTES);
-      readSync(descriptor, header, { position });
-      if (header.every(byte => byte === 0)) return true;
-
-      const size = Number.parseInt(header.toString("latin1", 124, 136), 8);
-      if (!(size >= 0) || !TYPES_WITHOUT_FILE.includes(header.toString("latin1", 156, 157))) return false;
-      position += BLOCK_BYTES * (1 + Math.ceil(size / BLOCK_BYTES));
+      const block = Buffer.alloc(BLOCK_BYTES);
+      readSync(descriptor, block, { position });
+      const header = parseHeader(block);
+      if (header?.nullBlock) return true;
+      if (!header || !TYPES_WITHOUT_FILE.includes(header.type)) return false;
+      position += BLOCK_BYTES * (1 + Math.ceil((header.size ?? 0) / BLOCK_BYTES));
     }
   } finally {
     closeSync(descriptor);

@@ -6,15 +6,13 @@ import { promisify } from "node:util";
 import { createGunzip } from "node:zlib";
 
 import { CommandFailed, messageOf } from "../../common/process";
+import { BLOCK_BYTES, parseHeader } from "./tar-header";
 
-const BLOCK_BYTES = 512;
 /**
  * The length of the block of zero bytes at the end of every tar archive. The import checks for that block itself, because
  * tar accepts an archive that was truncated between two files.
  */
 const END_BYTES = 1024;
-const CHECKSUM_START = 148;
-const CHECKSUM_END = 156;
 const GZIP = Buffer.from([0x1f, 0x8b]);
 const CHUNK_BYTES = 2 ** 18;
 const REPORT_MS = 5000;
@@ -65,7 +63,7 @@ async function* contentOf(fd: number): AsyncGenerator<Buffer> {
 /** Yields the bytes of a tar archive. @throws CommandFailed if its first header or its end is wrong. */
 async function* readTar(input: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const { start, all } = await peek(decompressed(input), BLOCK_BYTES);
-  if (!isFirstBlock(start.subarray(0, BLOCK_BYTES))) throw notATar();
+  if (!parseHeader(start)) throw notATar();
 
   let end: Buffer = Buffer.alloc(0);
   for await (const chunk of all) {
@@ -107,22 +105,6 @@ async function peek(
     yield* { [Symbol.asyncIterator]: () => chunks };
   }
   return { start, all: all() };
-}
-
-/**
- * Returns whether a block is a header with a correct checksum, or the end of an empty archive.
- * https://pubs.opengroup.org/onlinepubs/9799919799/utilities/pax.html#tag_20_94_13_06
- */
-function isFirstBlock(block: Buffer): boolean {
-  if (block.length < BLOCK_BYTES) return false;
-  if (block.every(byte => byte === 0)) return true;
-
-  const stored = Number.parseInt(block.toString("latin1", CHECKSUM_START, CHECKSUM_END), 8);
-  const summed = Buffer.from(block).fill(" ", CHECKSUM_START, CHECKSUM_END);
-  // Some old programs add up signed bytes, which GNU tar accepts too.
-  return [[...summed], [...Int8Array.from(summed)]].some(
-    bytes => bytes.reduce((sum, byte) => sum + byte) === stored,
-  );
 }
 
 function notATar(detail = ""): CommandFailed {

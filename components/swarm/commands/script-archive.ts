@@ -5,7 +5,7 @@ import * as path from "node:path";
 import { gunzipSync } from "node:zlib";
 
 import { gzipSync } from "fflate";
-import { createTar } from "nanotar";
+import { Header } from "tar/header";
 
 /** Folder of the scripts that run on hosts. */
 export const SCRIPTS = path.join(__dirname, "..", "..", "scripts");
@@ -13,6 +13,8 @@ export const SCRIPTS = path.join(__dirname, "..", "..", "scripts");
 export const ARCHIVE = "scripts.tar";
 /** The compressed tar file that `npm run build` adds to `dist/`. A clone has no such file, and packs its scripts in each run. */
 export const PREPACKED = `${SCRIPTS}.tar.gz`;
+
+const BLOCK_BYTES = 512;
 
 /**
  * Derives a time before 2005, in ms, from a file's content. Python reuses a compiled module while its source has the same time
@@ -23,19 +25,26 @@ const mtimeOf = (data: Buffer): number =>
 
 /** Returns the scripts in tar format. Metadata is fixed, so that the same scripts give the same bytes on every machine. */
 function packScripts(): Buffer {
-  const files = readdirSync(SCRIPTS, { recursive: true, encoding: "utf8" })
+  const blocks = readdirSync(SCRIPTS, { recursive: true, encoding: "utf8" })
     .filter(file => /\.(sh|py|pl)$/.test(file))
     .map(file => file.replaceAll(path.sep, "/"))
     // The CLI uploads these itself.
     .filter(file => !/^(cli|volumes)\//.test(file))
     .sort()
-    .map(name => {
-      const data = readFileSync(path.join(SCRIPTS, name));
-      return { name, data, attrs: { mtime: mtimeOf(data) } };
-    });
+    .flatMap(name => tarEntry(name, readFileSync(path.join(SCRIPTS, name))));
 
-  // `tar` prints a warning unless two empty blocks end the file, and nanotar omits those blocks for some sizes.
-  return Buffer.concat([createTar(files, { attrs: { mode: "644", uid: 0, gid: 0 } }), Buffer.alloc(1024)]);
+  // Two empty blocks end an archive.
+  return Buffer.concat([...blocks, Buffer.alloc(2 * BLOCK_BYTES)]);
+}
+
+/** Returns a file's header, its content, and the zeros that fill its last block. */
+function tarEntry(name: string, data: Buffer): Buffer[] {
+  const header = Buffer.alloc(BLOCK_BYTES);
+  const mtime = new Date(mtimeOf(data));
+  new Header({ path: name, type: "File", size: data.length, mode: 0o644, uid: 0, gid: 0, mtime }).encode(
+    header,
+  );
+  return [header, data, Buffer.alloc((BLOCK_BYTES - (data.length % BLOCK_BYTES)) % BLOCK_BYTES)];
 }
 
 let compressed: Uint8Array | undefined = existsSync(PREPACKED) ? readFileSync(PREPACKED) : undefined;

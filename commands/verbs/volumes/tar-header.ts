@@ -1,0 +1,14 @@
+import { Header } from "tar/header";
+
+export const BLOCK_BYTES = 512;
+
+/** Parses a block of a tar archive. Returns `undefined` if the block is neither a header nor the archive's end. */
+export function parseHeader(block: Buffer): Header | undefined {
+  try {
+    const header = new Header(block);
+    return header.cksumValid || block.subarray(0, BLOCK_BYTES).every(byte => byte === 0) ? header : undefined;
+  } catch {
+    // The block is too short, or has a number that is not valid.
+    return undefined;
+  }
+}
