@@ -1,14 +1,16 @@
 /** Runs the Pulumi CLI, or reads what it has printed into a file. */
 import { readFile } from "node:fs/promises";
-import { text } from "node:stream/consumers";
+import { buffer } from "node:stream/consumers";
 
 import { announceStack } from "../common/print";
 import { CommandFailed, messageOf, type Result, run } from "../common/process";
 import { prompt } from "../common/prompt";
 import { withLockAdvice } from "./lock";
 import { adviceForLogin } from "./login";
-import { adviceForPassphrase, isWrongPassphrase } from "./passphrase";
+import { adviceForPassphrase } from "./passphrase";
 import { userPath } from "./project-folder";
+import { decodeText } from "../../components/common/text";
+import { isWrongPassphrase } from "./secret-errors";
 
 /** The stack or the file that outputs are read from. */
 export interface Source {
@@ -30,7 +32,7 @@ export async function readFileOrStdin(file: string): Promise<string> {
   try {
     // Read stdin as a stream. A synchronous read would fail if the program at the other end of the pipe has not written
     // anything yet.
-    return await (file === "-" ? text(process.stdin) : readFile(userPath(file), "utf8"));
+    return decodeText(await (file === "-" ? buffer(process.stdin) : readFile(userPath(file))));
   } catch (error) {
     throw new CommandFailed(`${file} cannot be read: ${messageOf(error)}`);
   }
@@ -55,7 +57,7 @@ export async function pulumi(
   if (loginAdvice) throw new CommandFailed(loginAdvice);
 
   const advice = adviceFor(result);
-  const errors = withAdvice(result.stderr.trim(), stack);
+  const errors = await withAdvice(result.stderr.trim(), stack);
   throw new CommandFailed(
     `\`pulumi ${args.join(" ")}\` failed${advice ? `; ${advice}` : ""}:\n${errors}`.trimEnd(),
   );
@@ -65,8 +67,8 @@ export async function pulumi(
  * Adds advice below Pulumi's error about a lock or about a passphrase that does not fit.
  * @param stack - The name of the Pulumi stack, unless the command has used the selected stack.
  */
-export function withAdvice(errors: string, stack?: string): string {
-  const advice = adviceForPassphrase(errors, stack);
+export async function withAdvice(errors: string, stack?: string): Promise<string> {
+  const advice = await adviceForPassphrase(errors, stack);
   return advice ? `${errors.trimEnd()}\n${advice}` : withLockAdvice(errors);
 }
 

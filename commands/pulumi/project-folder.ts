@@ -1,8 +1,9 @@
 /** Lets commands run in an application's folder. */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import * as path from "node:path";
 
 import { MANIFEST } from "../common/package";
+import { readText } from "../../components/common/text";
 
 const DEPLOY_FOLDER = "deploy";
 /** The folder in which the user has typed the command, and to which their paths are relative. */
@@ -20,7 +21,7 @@ const isProject = (folder: string): boolean =>
 export function enterProject(): void {
   const manifest = path.join(DEPLOY_FOLDER, "package.json");
   if (isProject(".") || !isProject(DEPLOY_FOLDER) || !existsSync(manifest)) return;
-  if (!readFileSync(manifest, "utf8").includes(`"${MANIFEST.name}"`)) return;
+  if (!readText(manifest).includes(`"${MANIFEST.name}"`)) return;
 
   startFolder = process.cwd();
   const { env } = process;

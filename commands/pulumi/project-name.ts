@@ -1,11 +1,11 @@
 /** Finds the name of the Pulumi project that a configuration belongs to. */
-import { readFileSync } from "node:fs";
 
 import { parseDocument } from "yaml";
 
 import { projectFile } from "../../components/common/pulumi-stacks";
 import { byNamespace, likeliestProject } from "../../components/program/settings";
 import type { Tree } from "../../components/stack/compose/tree";
+import { readText } from "../../components/common/text";
 
 /**
  * @param values - The configuration's values, by keys that include their namespace.
@@ -20,6 +20,6 @@ export function projectOf(values: Tree, { isFromFile }: { readonly isFromFile: b
 /** Returns the `name` in Pulumi.yaml, or `undefined` outside a project. */
 function currentProject(): string | undefined {
   const file = projectFile();
-  const name = file && parseDocument(readFileSync(file, "utf8"), { schema: "failsafe" }).get("name");
+  const name = file && parseDocument(readText(file), { schema: "failsafe" }).get("name");
   return typeof name === "string" ? name : undefined;
 }

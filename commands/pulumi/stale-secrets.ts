@@ -1,10 +1,7 @@
 /**
  * Finds the values in Pulumi.STACK.yaml that were encrypted with another key than the rest of that file. Pulumi's
- * error names no value, and asking Pulumi for each value would take a second each time. The format is that of
- * https://github.com/pulumi/pulumi/blob/v3.259.0/sdk/go/common/resource/config/crypt.go
+ * error names no value, so this file asks Pulumi for one part of the configuration after another.
  */
-import { createDecipheriv, pbkdf2Sync } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 
 import { parseDocument } from "yaml";
@@ -14,77 +11,69 @@ import { quote } from "../../components/common/quote";
 import { treeOf } from "../../components/stack/compose/tree";
 import { YAML_OPTIONS } from "./config-layout";
 import { pathBelow } from "./config-path";
+import { readText } from "../../components/common/text";
+import { run } from "../common/process";
+import { report } from "../common/print";
+import { isUndecryptable } from "./secret-errors";
 
-const ITERATIONS = 1_000_000;
-const KEY_BYTES = 32;
-const TAG_BYTES = 16;
+/** Pulumi needs up to a second of CPU time for each value. */
+const PARALLEL_READS = 4;
 const CAUSE =
   "Such a value usually comes from a branch that is older than a change of the passphrase, or from another Pulumi stack";
 
-interface Secret {
-  /** The path for `pulumi config --path`. */
-  readonly at: string;
-  readonly ciphertext: string;
-}
+/** A part of the configuration, and its path for `pulumi config --path`. */
+type Part = readonly [at: string, value: unknown];
 
 /**
  * Names the values that the passphrase cannot decrypt, and says how to replace them.
- * @param stack - Without a name, the files of all Pulumi stacks that have this passphrase are searched.
+ * @param stack - The name of the Pulumi stack, unless the command has used the selected stack.
  */
-export function describeStaleSecrets(stack?: string): string {
-  const files = [...stackFiles()].filter(([name]) => stack === undefined || name === path.basename(stack));
-  const commands = files.flatMap(([name, file]) =>
-    staleSecretsIn(file).map(
-      ({ at }) => `    pulumi config set --stack ${quote(stack ?? name)} --secret --path ${quote(at)}`,
-    ),
-  );
-
-  if (commands.length === 0)
+export async function describeStaleSecrets(stack?: string): Promise<string> {
+  report("looking for the values that cannot be decrypted");
+  const name = stack ?? (await run("pulumi", ["stack", "--show-name", "--non-interactive"])).stdout.trim();
+  const file = stackFiles().get(path.basename(name));
+  const paths = file === undefined ? [] : await stalePathsIn(name, configIn(file));
+  if (paths.length === 0)
     return `A value of the configuration cannot be decrypted. ${CAUSE}. Find the value with \`git log --patch -- 'Pulumi.*.yaml'\`, and set the value again with \`pulumi config set --secret --path KEY\``;
+
+  const commands = paths.map(
+    at => `    pulumi config set --stack ${quote(name)} --secret --path ${quote(at)}`,
+  );
   return `The passphrase cannot decrypt every value of the configuration. ${CAUSE}. Set each such value again:\n${commands.join("\n")}`;
 }
 
-/** Returns no secret if the passphrase is unknown, or is not the file's passphrase. */
-function staleSecretsIn(file: string): Secret[] {
-  const document = parseDocument(readFileSync(file, "utf8"), YAML_OPTIONS);
-  const { encryptionsalt, config } = treeOf(document.toJS({ maxAliasCount: -1 }));
-  // The salt is followed by a known text, encrypted with the file's key.
-  const [, salt, knownText = ""] = /^v1:([^:]+):(.+)$/.exec(String(encryptionsalt)) ?? [];
-  const passphrase = readPassphrase();
-  if (salt === undefined || passphrase === undefined) return [];
-
-  const key = pbkdf2Sync(passphrase, Buffer.from(salt, "base64"), ITERATIONS, KEY_BYTES, "sha256");
-  if (!canDecrypt(key, knownText)) return [];
-  return Object.entries(treeOf(config))
-    .flatMap(([name, value]) => secretsIn(value, name))
-    .filter(({ ciphertext }) => !canDecrypt(key, ciphertext));
+function configIn(file: string): Part[] {
+  const document = parseDocument(readText(file), YAML_OPTIONS);
+  return Object.entries(treeOf(treeOf(document.toJS({ maxAliasCount: -1 })).config));
 }
 
-function readPassphrase(): string | undefined {
-  const { PULUMI_CONFIG_PASSPHRASE: passphrase, PULUMI_CONFIG_PASSPHRASE_FILE: file } = process.env;
-  return passphrase ?? (file && existsSync(file) ? readFileSync(file, "utf8").trim() : undefined);
-}
-
-function secretsIn(value: unknown, at: string): Secret[] {
-  if (Array.isArray(value)) return value.flatMap((item, index) => secretsIn(item, `${at}[${index}]`));
-
-  const tree = treeOf(value);
-  if (typeof tree.secure === "string" && Object.keys(tree).length === 1)
-    return [{ at, ciphertext: tree.secure }];
-  return Object.entries(tree).flatMap(([key, part]) => secretsIn(part, pathBelow(at, key)));
-}
-
-/** @param ciphertext - `v1:NONCE:DATA`, in which the data ends with the tag of AES-GCM. */
-function canDecrypt(key: Buffer, ciphertext: string): boolean {
-  const [, nonce = "", encoded = ""] = ciphertext.split(":");
-  const data = Buffer.from(encoded, "base64");
-  try {
-    const options = { authTagLength: TAG_BYTES };
-    const decipher = createDecipheriv("aes-256-gcm", key, Buffer.from(nonce, "base64"), options);
-    decipher.setAuthTag(data.subarray(-TAG_BYTES)).update(data.subarray(0, -TAG_BYTES));
-    decipher.final();
-    return true;
-  } catch {
-    return false;
+/** Returns the paths of the secrets in these parts that Pulumi cannot decrypt. */
+async function stalePathsIn(stack: string, parts: readonly Part[]): Promise<string[]> {
+  const suspects = parts.filter(hasSecret);
+  const paths: string[] = [];
+  for (let start = 0; start < suspects.length; start += PARALLEL_READS) {
+    const batch = suspects.slice(start, start + PARALLEL_READS);
+    const areStale = await Promise.all(batch.map(([at]) => isStale(stack, at)));
+    for (const part of batch.filter((_, index) => areStale[index]))
+      paths.push(...(isSecret(part) ? [part[0]] : await stalePathsIn(stack, childrenOf(part))));
   }
+  return paths;
+}
+
+async function isStale(stack: string, at: string): Promise<boolean> {
+  const args = ["config", "get", "--path", at, "--stack", stack, "--non-interactive"];
+  return isUndecryptable((await run("pulumi", args)).stderr);
+}
+
+function isSecret([, value]: Part): boolean {
+  const tree = treeOf(value);
+  return typeof tree.secure === "string" && Object.keys(tree).length === 1;
+}
+
+const hasSecret = (part: Part): boolean => isSecret(part) || childrenOf(part).some(hasSecret);
+
+function childrenOf([at, value]: Part): Part[] {
+  return Array.isArray(value)
+    ? value.map((item, index) => [`${at}[${index}]`, item])
+    : Object.entries(treeOf(value)).map(([key, child]) => [pathBelow(at, key), child]);
 }

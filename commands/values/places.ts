@@ -8,6 +8,7 @@ import { getOwnProperty } from "../../components/stack/compose/tree";
 import type { Place } from "../../components/stack/variable-sources";
 import { CommandFailed } from "../common/process";
 import type { Values } from "./values";
+import { decodeText } from "../../components/common/text";
 
 /**
  * Returns the stack's values with `value` written into a variable, a service's environment or a stored env
@@ -62,7 +63,7 @@ type Line = readonly [name: string, line: string];
 
 /** Returns the entries of a stored file that Compose parses. @throws CommandFailed at a syntax error. */
 export function parsedLines(file: string, values: Values): Line[] {
-  const stored = (values.sources.storedFiles?.[file] ?? "").replace(/^\ufeff/, "").replaceAll(/\r\n?/g, "\n");
+  const stored = decodeText(Buffer.from(values.sources.storedFiles?.[file] ?? "")).replaceAll(/\r\n?/g, "\n");
   const parse = isRaw(file, values) ? parseRawFile : parseEnvFile;
   const refuse = (line: number, reason: string): never => {
     throw new CommandFailed(

@@ -1,6 +1,7 @@
 /** Finds the Pulumi project's stacks by their configuration files, which is much faster than `pulumi stack ls`. */
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import * as path from "node:path";
+import { readText } from "./text";
 
 const PROJECT_FILES = ["Pulumi.yaml", "Pulumi.yml"];
 
@@ -17,7 +18,7 @@ export function stackFiles(folder?: string): Map<string, string> {
   if (project === undefined) return new Map<string, string>();
 
   // Loading a YAML parser would slow down the CLI's daily commands.
-  const [, configured = ""] = /^stackConfigDir: *["']?([^"'#\n]+)/m.exec(readFileSync(project, "utf8")) ?? [];
+  const [, configured = ""] = /^stackConfigDir: *["']?([^"'#\n]+)/m.exec(readText(project)) ?? [];
   const configFolder = path.resolve(path.dirname(project), configured.trim());
 
   const files = new Map<string, string>();

@@ -2,7 +2,6 @@
  * Finds the settings that Pulumi ignores without a word: those with another project's name as their prefix, and those that
  * stand outside `config` in their file.
  */
-import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
 import * as pulumi from "@pulumi/pulumi";
@@ -17,6 +16,7 @@ import { NO_BREAK_SPACE } from "../stack/compose/lookalikes";
 import { isTree, type Tree } from "../stack/compose/tree";
 import { byNamespace, decodeValue } from "./settings";
 import { COMMON_KEYS, KEYS, PROJECT_OF_CLONE } from "./table";
+import { readText } from "../common/text";
 
 /** A key as the user has written it. */
 interface WrittenKey {
@@ -102,7 +102,7 @@ const valueOf = (written: WrittenKey): unknown => decodeValue(written.value, nam
 function topLevelKeys(file: string | undefined): WrittenKey[] {
   if (file === undefined) return [];
   // The check for duplicate keys takes quadratic time.
-  const document = parseDocument(readFileSync(file, "utf8"), { uniqueKeys: false });
+  const document = parseDocument(readText(file), { uniqueKeys: false });
   if (!isMap(document.contents)) return [];
 
   return document.contents.items.flatMap(({ key, value }) => {

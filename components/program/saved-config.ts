@@ -2,11 +2,12 @@
  * Reads Pulumi.STACK.yaml to find out two things that Pulumi does not tell a program: the exact text of a config value
  * before YAML parsed it, and whether the value is a secret.
  */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import * as path from "node:path";
 
 import * as pulumi from "@pulumi/pulumi";
 import { parseDocument, visit } from "yaml";
+import { readText } from "../common/text";
 
 /** A config value that Pulumi.STACK.yaml contains in plain text, not encrypted. */
 export class SavedValue {
@@ -27,7 +28,7 @@ export function savedValues(): ReadonlyMap<string, SavedValue> {
 export function savedConfig(file: string): Record<string, unknown> {
   // Parse as YAML 1.1 to match Pulumi, which reads `012` as an octal number. The check for duplicate keys takes
   // quadratic time.
-  const document = parseDocument(existsSync(file) ? readFileSync(file, "utf8") : "", {
+  const document = parseDocument(existsSync(file) ? readText(file) : "", {
     version: "1.1",
     uniqueKeys: false,
   });

@@ -1,5 +1,5 @@
 /** Finds the local env files that were edited after their stored copies were last changed. */
-import { readFileSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import * as path from "node:path";
 
 import * as pulumi from "@pulumi/pulumi";
@@ -11,6 +11,7 @@ import { oncePerRun } from "../common/run";
 import type { Merged } from "./compose/compose";
 import { isFile } from "./compose/load/files";
 import { isLocalOnly, NOT_READ, readLocalEntries } from "./compose/translate/local-variables";
+import { readText } from "../common/text";
 
 /** Several stacks may have a copy of the same file. */
 const notedFiles = oncePerRun(() => new Set<string>());
@@ -76,8 +77,7 @@ function copyChangeTime(configFile: string, stack: string, key: string): number 
 
   // If the copy has uncommitted changes, only the configuration file's modification time is known.
   const committed = findCopy(git(folder, "show", `HEAD:./${name}`) ?? "", stack, key);
-  if (!committed || committed.json !== findCopy(readFileSync(configFile, "utf8"), stack, key)?.json)
-    return savedAt;
+  if (!committed || committed.json !== findCopy(readText(configFile), stack, key)?.json) return savedAt;
 
   // Get the time, in seconds, of the last commit that changed the copy's lines.
   const log = git(

@@ -1,5 +1,4 @@
 /** Finds the signing keys that others know, and with which a stack would serve the public. */
-import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
 import { committedTextOf, isIgnoredByGit } from "../common/git";
@@ -15,6 +14,7 @@ import { getOwnProperty, listOf, type Tree, treeOf } from "./compose/tree";
 import { isKnownToOthers, keyBytesFor, samplesIn, SIGNING_KEY } from "./compose/weak-secrets";
 import type { Hazard } from "./hazard";
 import { portsOf } from "./ports";
+import { readText } from "../common/text";
 
 /** A signing key, with the services that have the same value under this name. */
 interface Key {
@@ -133,7 +133,7 @@ function publicTextsOf({ files }: Sources, compose: Compose, { disk }: Merged): 
   return new Map([
     ...[...new Set(shared)]
       .filter(file => !isIgnoredByGit(file))
-      .map(file => [file, unlessUnreadable(() => readFileSync(file, "utf8")) ?? ""] as const),
+      .map(file => [file, unlessUnreadable(() => readText(file)) ?? ""] as const),
     ...[...new Set(envFiles)].map(file => [file, committedTextOf(file) ?? ""] as const),
   ]);
 }

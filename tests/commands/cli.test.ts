@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { existsSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -52,6 +52,17 @@ test("if an output that is needed to reach the cluster is missing, no Docker con
   expect([code, stderr]).toEqual([2, expect.stringContaining("are missing: sshPrivateKey.")]);
   expect([fake.calls(), existsSync(fake.at(".ssh"))]).toEqual([[], false]);
 });
+
+test.each(["utf8", "utf16le"] as const)(
+  "--outputs reads a file in %s with a byte order mark",
+  async encoding => {
+    fake = new FakePrograms({ docker: "" });
+    const outputs = JSON.stringify({ ...OUTPUTS, sshPrivateKey: "" });
+    writeFileSync(fake.at("outputs.json"), `\ufeff${outputs}`, encoding);
+    const { stderr } = await fake.start("--outputs", "outputs.json", "context").end;
+    expect(stderr).toContain("are missing: sshPrivateKey.");
+  },
+);
 
 needing("ssh")(
   "if no host responds, status blames the connection from this machine, not the cluster",

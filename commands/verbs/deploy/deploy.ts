@@ -141,7 +141,7 @@ async function runPulumi(source: Source, narrator: Narrator, run: Run): Promise<
   }
 
   const loginAdvice = narrator.hasBegun ? undefined : adviceForLogin(errors);
-  const explained = addStackFlag(withAdvice(errors, source.stack), announcedStack());
+  const explained = addStackFlag(await withAdvice(errors, source.stack), announcedStack());
   narrator.finish(status, loginAdvice ? `error: ${loginAdvice}` : explained);
   return status;
 }

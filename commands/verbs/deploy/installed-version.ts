@@ -1,10 +1,10 @@
 /** Notices a `git pull` that has upgraded this package, and that no `npm ci` has followed. */
-import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
 import { projectFile } from "../../../components/common/pulumi-stacks";
 import { treeOf } from "../../../components/stack/compose/tree";
 import { MANIFEST } from "../../common/package";
+import { readText } from "../../../components/common/text";
 
 const LOCK_FILE = "package-lock.json";
 const PACKAGE_FOLDER = `node_modules/${MANIFEST.name}`;
@@ -15,8 +15,8 @@ export function installedVersionWarning(): string | undefined {
   if (project === undefined) return undefined;
 
   const folder = path.dirname(project);
-  const locked = readText(path.join(folder, LOCK_FILE), "packages", PACKAGE_FOLDER, "version");
-  const installed = readText(path.join(folder, PACKAGE_FOLDER, "package.json"), "version");
+  const locked = stringIn(path.join(folder, LOCK_FILE), "packages", PACKAGE_FOLDER, "version");
+  const installed = stringIn(path.join(folder, PACKAGE_FOLDER, "package.json"), "version");
   if (locked === undefined || locked === installed) return undefined;
 
   const found = installed === undefined ? "which is not installed" : `but ${installed} is installed`;
@@ -24,9 +24,9 @@ export function installedVersionWarning(): string | undefined {
 }
 
 /** Returns the string at a path in a JSON file. Returns `undefined` if the file is missing or invalid, as during a merge. */
-function readText(file: string, ...keys: readonly string[]): string | undefined {
+function stringIn(file: string, ...keys: readonly string[]): string | undefined {
   try {
-    const json: unknown = JSON.parse(readFileSync(file, "utf8").trim());
+    const json: unknown = JSON.parse(readText(file));
     const value = keys.reduce((tree, key) => treeOf(tree)[key], json);
     return typeof value === "string" ? value : undefined;
   } catch (error) {

@@ -1,5 +1,5 @@
 /** Shows a stack's values in the user's editor, and applies the lines that differ afterwards. */
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 
@@ -14,6 +14,7 @@ import { entriesOf, setValue, unsetValue } from "../../values/change";
 import type { Values } from "../../values/values";
 import { groupsOf } from "./groups";
 import { checkName, servicesNamed } from "./input";
+import { readText } from "../../../components/common/text";
 
 const HEADER = `# The values in effect. Add, change or delete lines, then save and quit.
 # A line applies to the services of the heading above it. You can add headings.
@@ -44,7 +45,7 @@ export async function editValues(values: Values, check: (edited: Values) => void
     for (;;) {
       await openEditor(file);
       try {
-        const edited = applyEdits(values, before, parseEditorFile(readFileSync(file, "utf8"), values));
+        const edited = applyEdits(values, before, parseEditorFile(readText(file), values));
         check(edited);
         return edited;
       } catch (error) {

@@ -7,6 +7,7 @@ import { MAX_BYTES, MAX_KIB } from "../../pulumi/config-size";
 import type { Target } from "../../values/change";
 import type { Values } from "../../values/values";
 import { groupsOf } from "./groups";
+import { decodeText } from "../../../components/common/text";
 
 /**
  * Throws unless the text is a valid variable name. The error does not quote the text, which may be a
@@ -63,11 +64,11 @@ export async function targetOf(
 
 /** Reads a value from the prompt or from stdin. With `isRaw`, the value is not trimmed, and may be empty. */
 export async function readValue(name: string, isRaw: boolean): Promise<string> {
-  const text = process.stdin.isTTY ? await promptForValue(name) : await readPipedValue(name);
-  if (isRaw) return text;
+  const bytes = process.stdin.isTTY ? Buffer.from(await promptForValue(name)) : await readPipedValue(name);
+  if (isRaw) return bytes.toString();
 
   // A key with several lines needs its last line break. A single line loses its line break and any blank lines below.
-  const value = text.replace(/^\ufeff/, "").replace(/^([^\r\n]*)\r?\n\s*$/, "$1");
+  const value = decodeText(bytes).replace(/^([^\r\n]*)\r?\n\s*$/, "$1");
   // The command before a pipe may have failed.
   if (value === "")
     throw new CommandFailed("got no value, so nothing was changed. For an empty value, add --raw");
@@ -75,7 +76,7 @@ export async function readValue(name: string, isRaw: boolean): Promise<string> {
 }
 
 /** Reads stdin to its end. @throws CommandFailed as soon as the value is too large for the configuration. */
-async function readPipedValue(name: string): Promise<string> {
+async function readPipedValue(name: string): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of process.stdin as AsyncIterable<Buffer>) {
@@ -86,7 +87,7 @@ async function readPipedValue(name: string): Promise<string> {
       );
     chunks.push(chunk);
   }
-  return Buffer.concat(chunks).toString();
+  return Buffer.concat(chunks);
 }
 
 /** Prompts for a value without showing it. Refuses pasted text with several lines, which would be cut off. */

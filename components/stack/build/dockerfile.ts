@@ -2,7 +2,6 @@
  * Reads what a Dockerfile says about its image: https://docs.docker.com/reference/dockerfile/. The result is
  * incomplete, because the base image and the effects of `RUN` are not known.
  */
-import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
 import { interpolate } from "../compose/load/variables";
@@ -10,6 +9,7 @@ import type { Build } from "../compose/translate/builds";
 import { isFolder, isInside, unlessUnreadable } from "../compose/translate/folders";
 import { getOwnProperty } from "../compose/tree";
 import { isIgnored } from "./context";
+import { readText } from "../../common/text";
 
 /** Stands for `$BUILDARCH`, which differs between the machines of a team. */
 export const BUILDER_ARCHITECTURE = "builder";
@@ -195,7 +195,7 @@ function instructionsOf({ context, dockerfile }: Build): string[] {
   const text =
     "text" in dockerfile
       ? dockerfile.text
-      : unlessUnreadable(() => readFileSync(path.resolve(context, dockerfile.path), "utf8"));
+      : unlessUnreadable(() => readText(path.resolve(context, dockerfile.path)));
 
   return (text ?? "")
     .split("\n")

@@ -31,6 +31,7 @@ export class Dockerignore {
 
   /** @throws InvalidPattern */
   public constructor(text: string) {
+    // Docker reads this file only as UTF-8, so a file in UTF-16 must exclude nothing here either.
     const lines = text.replace(/^\ufeff/, "").split("\n");
     this.patterns = lines.flatMap((line, i) => {
       if (line.startsWith("#") || line.trim() === "") return [];

@@ -1,5 +1,4 @@
 /** Finds the secrets that a build is certain to put into an image. leaks.ts warns of the uncertain cases. */
-import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
 import { committedTextOf, isCommitted } from "../../common/git";
@@ -17,6 +16,7 @@ import type { Hazard } from "../hazard";
 import { type Entry, ignoreFileOf } from "./context";
 import { buildMayRead, imageOf, isNamedInDockerfile, type Stage } from "./dockerfile";
 import { lineFor } from "./dockerignore";
+import { readText } from "../../common/text";
 
 export const IN_HISTORY = "anybody who pulls the image could read in the image's history";
 
@@ -46,7 +46,7 @@ export function copiedSecretsOf(build: Build, entries: readonly Entry[], stack: 
       const variables = secretVariablesIn(file);
       return variables.length > 0 ? { name, variables } : [];
     }
-    const isEmpty = !unlessUnreadable(() => readFileSync(file, "utf8"))?.trim();
+    const isEmpty = !unlessUnreadable(() => readText(file))?.trim();
     return isEmpty || isCommitted(file) ? [] : { name, variables: [] };
   });
 }

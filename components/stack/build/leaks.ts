@@ -1,5 +1,4 @@
 /** Detects secrets and data files that a build could leak into an image. */
-import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
 import type { ValidationError } from "../../common/errors";
@@ -15,6 +14,7 @@ import { type Entry, ignoreFileOf } from "./context";
 import { buildMayRead, destinationsOf, imageOf, isNamedInDockerfile } from "./dockerfile";
 import { lineFor } from "./dockerignore";
 import { IN_HISTORY } from "./known-secrets";
+import { readText } from "../../common/text";
 
 /** Shorter secrets are not searched for, because they could occur in any text by chance. */
 const MIN_SECRET_LENGTH = 8;
@@ -126,6 +126,6 @@ export function privateFileWarnings(
 
 /** Returns whether an env file sets a variable whose name suggests a secret or a database connection. */
 function hasPassword(envFile: string): boolean {
-  const settings = parseEnvFile(unlessUnreadable(() => readFileSync(envFile, "utf8")) ?? "", () => undefined);
+  const settings = parseEnvFile(unlessUnreadable(() => readText(envFile)) ?? "", () => undefined);
   return settings.some(({ name, value }) => value && !isOptional(name) && !PUBLIC_NAME.test(name));
 }

@@ -14,6 +14,7 @@ import { lenientEntries } from "./env-lines";
 import { expandJsonLines } from "./lines-by-name";
 import { StoredFiles } from "./stored-files";
 import { HIDDEN, type LookUp, type Variables } from "./variables";
+import { decodeText, encodingOf } from "../../../common/text";
 
 /** Resolves a path that is relative to `folder`, absolute, or starts with `~`. */
 export function within(folder: string, file: string): string {
@@ -143,10 +144,9 @@ export class Disk {
 
   /** Decodes UTF-8 or UTF-16, and normalizes the line endings. Returns "" after reporting any other encoding. */
   private decode(file: string, bytes: Buffer = Buffer.alloc(0)): string {
-    const byteOrderMark = bytes.toString("hex", 0, 2);
-    const encoding = byteOrderMark === "fffe" ? "utf-16le" : byteOrderMark === "feff" ? "utf-16be" : "utf-8";
-    const text = new TextDecoder(encoding).decode(bytes);
-    const invalidIndex = encoding === "utf-8" && !isUtf8(bytes) ? text.indexOf("\ufffd") : text.indexOf("\0");
+    const text = decodeText(bytes);
+    const invalidIndex =
+      encodingOf(bytes) === "utf-8" && !isUtf8(bytes) ? text.indexOf("\ufffd") : text.indexOf("\0");
     if (invalidIndex < 0) return text.replaceAll(/\r\n?/g, "\n");
 
     this.errors.add(

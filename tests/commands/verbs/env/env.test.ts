@@ -123,6 +123,7 @@ describe("set", () => {
   test.each([
     ["key\n\n", "", "key"],
     ["key\r\n \t\r\n\r\n", "", "key"],
+    ["\ufeffkey\r\n", "", "key"],
     ["key\n\n", " --raw", "key\n\n"],
     ["first\nsecond\n\n", "", "first\nsecond\n\n"],
   ])("the input %j with the flag %j is stored as %j", async (piped, flag, value) => {
