@@ -54,10 +54,11 @@ export function rulesOf({ inbound_rules: inbound, outbound_rules: outbound }: Ap
   ];
 }
 
-/** The start of each temporary firewall's name. Up to version 0.7.0, everybody shared one firewall with this name. */
+/** The start of each temporary firewall's name. */
 export const accessPrefix = (tag: string): string => `${tag}-access`;
 
 /** Returns whether `access allow` has created a firewall for the cluster with this tag. */
 export function isAccessFirewall({ name, tags }: ApiFirewall, tag: string): boolean {
+  // LEGACY: up to version 0.7.0, everybody shared one firewall, whose name was only the prefix.
   return name === accessPrefix(tag) || (name.startsWith(`${accessPrefix(tag)}-`) && !!tags?.includes(tag));
 }

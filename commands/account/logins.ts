@@ -1,8 +1,8 @@
 /** Reads the API tokens that a Pulumi stack has: in a provider of its state, in its configuration, or in the environment. */
+import { isDefaultProvider } from "../../components/common/default-provider";
 import { apiLoginOf } from "../pulumi/api-login";
 import type { Config, ConfigEntries } from "../pulumi/config";
 import type { StateResource } from "../pulumi/state";
-import { isDefaultProvider } from "../../components/common/default-provider";
 
 /** Where a token was found. */
 export type TokenSource =

@@ -2,6 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
 
+import { decodeText } from "../../components/common/text";
 import { announceStack } from "../common/print";
 import { CommandFailed, messageOf, type Result, run } from "../common/process";
 import { prompt } from "../common/prompt";
@@ -9,7 +10,6 @@ import { withLockAdvice } from "./lock";
 import { adviceForLogin } from "./login";
 import { adviceForPassphrase } from "./passphrase";
 import { userPath } from "./project-folder";
-import { decodeText } from "../../components/common/text";
 import { isWrongPassphrase } from "./secret-errors";
 
 /** The stack or the file that outputs are read from. */

@@ -1,6 +1,6 @@
 /** Explains the errors of a passphrase that does not fit, which follow a change of the passphrase in a team. */
-import type * as StaleSecrets from "./stale-secrets";
 import { isUndecryptable, isWrongPassphrase } from "./secret-errors";
+import type * as StaleSecrets from "./stale-secrets";
 
 const WRONG_PASSPHRASE =
   "Try again with the passphrase of this Pulumi stack. If a colleague has changed the passphrase, you need both the new passphrase and that colleague's commit, so run `git pull`";

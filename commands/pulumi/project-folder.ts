@@ -2,8 +2,8 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 
-import { MANIFEST } from "../common/package";
 import { readText } from "../../components/common/text";
+import { MANIFEST } from "../common/package";
 
 const DEPLOY_FOLDER = "deploy";
 /** The folder in which the user has typed the command, and to which their paths are relative. */

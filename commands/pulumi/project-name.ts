@@ -3,9 +3,9 @@
 import { parseDocument } from "yaml";
 
 import { projectFile } from "../../components/common/pulumi-stacks";
+import { readText } from "../../components/common/text";
 import { byNamespace, likeliestProject } from "../../components/program/settings";
 import type { Tree } from "../../components/stack/compose/tree";
-import { readText } from "../../components/common/text";
 
 /**
  * @param values - The configuration's values, by keys that include their namespace.

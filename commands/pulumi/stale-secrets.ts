@@ -8,12 +8,12 @@ import { parseDocument } from "yaml";
 
 import { stackFiles } from "../../components/common/pulumi-stacks";
 import { quote } from "../../components/common/quote";
+import { readText } from "../../components/common/text";
 import { treeOf } from "../../components/stack/compose/tree";
+import { report } from "../common/print";
+import { run } from "../common/process";
 import { YAML_OPTIONS } from "./config-layout";
 import { pathBelow } from "./config-path";
-import { readText } from "../../components/common/text";
-import { run } from "../common/process";
-import { report } from "../common/print";
 import { isUndecryptable } from "./secret-errors";
 
 /** Pulumi needs up to a second of CPU time for each value. */

@@ -1,8 +1,8 @@
 import type { Command } from "@commander-js/extra-typings";
 
+import { parseAt } from "../common/time";
 import { verb } from "./action";
 import { JSON_FLAG, YES_FLAG } from "./options";
-import { parseAt } from "../common/time";
 
 const FILE = "volumes/volumes";
 const NAME = [

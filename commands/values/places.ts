@@ -1,6 +1,7 @@
 /** Writes a value into one place of a stack's settings, or removes it there. */
 import * as path from "node:path";
 
+import { decodeText } from "../../components/common/text";
 import { escaped, parseEnvFile, parseRawFile } from "../../components/stack/compose/load/env-file";
 import { linesIn, replaceLines, withoutLines } from "../../components/stack/compose/load/env-lines";
 import { expandJsonLines } from "../../components/stack/compose/load/lines-by-name";
@@ -8,7 +9,6 @@ import { getOwnProperty } from "../../components/stack/compose/tree";
 import type { Place } from "../../components/stack/variable-sources";
 import { CommandFailed } from "../common/process";
 import type { Values } from "./values";
-import { decodeText } from "../../components/common/text";
 
 /**
  * Returns the stack's values with `value` written into a variable, a service's environment or a stored env

@@ -1,6 +1,6 @@
 /**
- * Cancels a pending replacement of the reserved IP or the VPC. After an edit of `region` or `vpc.range`, earlier versions
- * of this package created the new resource and marked the old one for deletion. The next successful `pulumi up` would
+ * LEGACY: cancels a pending replacement of the reserved IP or the VPC. After an edit of `region` or `vpc.range`, earlier
+ * versions created the new resource and marked the old one for deletion. The next successful `pulumi up` would
  * delete the old resource although it is still in use.
  */
 import { print } from "../common/print";

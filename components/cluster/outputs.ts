@@ -18,7 +18,7 @@ export const OUTPUTS = {
   dockerHost: "always",
   dockerApi: "sometimes",
   tag: "always",
-  // The stacks of earlier releases lack this output.
+  // LEGACY: the stacks of earlier releases lack this output.
   tags: "sometimes",
   firewallId: "always",
   openPorts: "always",

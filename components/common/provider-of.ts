@@ -1,10 +1,10 @@
 /** Asks Pulumi's engine for the provider of a resource. The program itself cannot see a provider that a transform has set. */
 import * as pulumi from "@pulumi/pulumi";
 
+import { isDefaultProvider } from "./default-provider";
 import { reasonOf } from "./errors";
 import { log } from "./log";
 import { known } from "./run";
-import { isDefaultProvider } from "./default-provider";
 
 /** The function of the engine with which all SDKs read a resource that this run has registered. */
 const GET_RESOURCE = "pulumi:pulumi:getResource";

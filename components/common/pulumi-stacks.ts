@@ -1,6 +1,7 @@
 /** Finds the Pulumi project's stacks by their configuration files, which is much faster than `pulumi stack ls`. */
 import { existsSync, readdirSync } from "node:fs";
 import * as path from "node:path";
+
 import { readText } from "./text";
 
 const PROJECT_FILES = ["Pulumi.yaml", "Pulumi.yml"];

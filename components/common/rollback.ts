@@ -5,7 +5,7 @@ export interface Rollback {
   /** For a rollback: the release that it has restored, and the last one that `pulumi up` had made. */
   readonly restores?: number;
   readonly deployed?: number;
-  /** What deployments keep rolled back, as in `shop_web: image`. Version 0.8.0 did not record that. */
+  /** What deployments keep rolled back, as in `shop_web: image`. LEGACY: version 0.8.0 did not record that. */
   readonly held?: readonly string[];
   /** The services that may be applications, and still run a later version. */
   readonly partial?: readonly string[];

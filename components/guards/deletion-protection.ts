@@ -11,8 +11,8 @@ import { protectedMarkers, unguardedRemovals } from "../last-state/protection";
 import type { Wanted } from "./wanted";
 
 /**
- * Refuses an update that would remove a stack without checking `deletionProtection`. Pulumi removes a stack
- * with the script that is saved in its state, and the scripts of earlier versions lack that check.
+ * Refuses an update that would remove a stack without checking `deletionProtection`.
+ * LEGACY: Pulumi removes a stack with the script in its state, and the scripts of earlier versions lack that check.
  *
  * @throws UserError if such a script would delete volumes.
  */

@@ -112,6 +112,7 @@ async function vpcErrors(
 
   // Otherwise, the arguments ask for a VPC that the cluster creates.
   if (!isManaged) {
+    // LEGACY: see commands/verbs/take-back.ts.
     const takeBackAdvice = managedVpc
       ? `. If you changed \`vpc.range\` with an earlier version of this package, run ${TAKE_BACK_COMMAND} instead`
       : "";

@@ -34,7 +34,7 @@ export interface VolumeOutputs {
  */
 export interface SavedNode {
   readonly dropletId: string;
-  /** The node's `revision`. Absent in states written by earlier releases. */
+  /** The node's `revision`. LEGACY: absent in states written by earlier releases. */
   readonly revision?: string;
   /** The volumes that were attached to the droplet. `resource` is the volume's Pulumi resource name. */
   readonly volumes: readonly { readonly resource: string; readonly id: string; readonly name: string }[];
@@ -198,8 +198,8 @@ function dropletsAndVolumesOf(
 }
 
 /**
- * Returns the droplet and the volumes of each node that has volumes, as saved in its pool's outputs. Earlier versions
- * did not save this data, so a missing entry is derived from the droplet's `volumeIds`.
+ * Returns the droplet and the volumes of each node that has volumes, as saved in its pool's outputs.
+ * LEGACY: earlier versions did not save this data, so a missing entry is derived from the droplet's `volumeIds`.
  */
 function savedNodesOf(
   state: LastState,

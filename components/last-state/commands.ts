@@ -1,4 +1,5 @@
 /** Reads the Commands in a state, without Pulumi's SDK. */
+import { obeysProtection, valuesInScript } from "./legacy";
 import type { LastState } from "./state";
 
 /** The outputs of a `Command` or `CopyToRemote` resource. */
@@ -31,7 +32,7 @@ export interface LastStack {
   readonly hostKey?: string;
   readonly login?: LastLogin;
   readonly removesVolumes: boolean;
-  /** Whether the stored script for its removal obeys `deletionProtection`. Up to version 0.7.0, it does not. */
+  /** Whether the stored script for its removal obeys `deletionProtection`. */
   readonly obeysProtection: boolean;
 }
 
@@ -48,20 +49,16 @@ export function stacksIn(state: LastState): LastStack[] {
       hostKey: outputs.connection?.hostKey,
       login: outputs.connection?.host ? { ...outputs.connection, host: outputs.connection.host } : undefined,
       removesVolumes: volumes === "remove",
-      obeysProtection: String(outputs.stdin).includes("digitalocean-swarm.data.protected"),
+      obeysProtection: obeysProtection(outputs),
     };
   });
 }
 
-/**
- * Parses the values that a script received on stdin. The current format is JSON. Versions 0.1.0 and 0.2.0 sent
- * `KEY='value'` lines followed by the script.
- */
+/** Parses the values that a script received on stdin. */
 export function valuesIn(stdin: unknown): Readonly<Record<string, string | number | undefined>> {
   // The CLI commands read the state without decrypting its secrets, so `stdin` may be an encrypted object.
   if (typeof stdin !== "string") return {};
-  if (stdin.startsWith("{")) return JSON.parse(stdin) as Record<string, string | number>;
-  // Reverse the lines, so that the first assignment of a key wins over any assignment in the script.
-  const lines = [...stdin.matchAll(/^([A-Z_]+)='([^']*)'/gm)].reverse();
-  return Object.fromEntries(lines.map(([, key = "", value]) => [key.toLowerCase(), value]));
+  return stdin.startsWith("{")
+    ? (JSON.parse(stdin) as Record<string, string | number>)
+    : valuesInScript(stdin);
 }

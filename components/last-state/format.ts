@@ -1,6 +1,8 @@
 /**
  * The version of the state format that this package writes. Increase it with any change that an older version of the
- * package would undo or damage. That older version then refuses to update the cluster. The earlier formats are:
+ * package would undo or damage. That older version then refuses to update the cluster.
+ *
+ * LEGACY: the earlier formats are:
  *
  * - 1 to 3: versions 0.1.0 to 0.3.0.
  * - 4: versions 0.4.0 and 0.5.0.

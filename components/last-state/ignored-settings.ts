@@ -28,7 +28,7 @@ export interface SettingsOwner {
 
 const pathsByComponent = oncePerRun(() => new Map<string, string[]>());
 
-/** Returns the output that lists a component's ignored settings. Version 0.12.0 and earlier have no such output. */
+/** Returns the output that lists a component's ignored settings. */
 export function ignoredSettingsOutput(type: ComponentType, name: string): { ignoredSettings: string[] } {
   return { ignoredSettings: pathsByComponent().get(`${type} ${name}`) ?? [] };
 }

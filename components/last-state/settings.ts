@@ -6,8 +6,8 @@ import { type CommandOutputs, valuesIn } from "./commands";
 import type { LastState } from "./state";
 
 /**
- * The settings of the running cluster, keyed by argument path, such as `ssh.port`. A setting can have several values,
- * because earlier versions of this package allowed it to be changed, and the change may have reached only some nodes.
+ * The settings of the running cluster, keyed by argument path, such as `ssh.port`.
+ * LEGACY: a setting can have several values, because earlier versions allowed a change, which may have reached only some nodes.
  */
 export type RunningSettings = Readonly<Record<string, readonly string[] | undefined>>;
 
@@ -96,11 +96,7 @@ function endpointKindsOf(
   const [first] = managers ?? [];
   if (!first || controlEndpoint === undefined) return [];
 
-  const {
-    listen,
-    peers,
-    managers: peerAddresses = peers,
-  } = valuesIn(commands.get(`${cluster}-${first.name}-join`)?.stdin);
+  const { listen, managers: peerAddresses } = valuesIn(commands.get(`${cluster}-${first.name}-join`)?.stdin);
   // The peer addresses are read only if the manager listens on all addresses. Each has the form `IP:PORT`.
   const endpointAtJoin = String(listen).startsWith("0.0.0.0:")
     ? /([\d.]+):\d+$/.exec(String(peerAddresses))?.[1]

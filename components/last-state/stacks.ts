@@ -3,6 +3,7 @@ import type { Origin } from "../common/git";
 import { oncePerRun } from "../common/run";
 import { type CommandOutputs, type LastLogin, type LastStack, stacksIn } from "./commands";
 import { lastStateOf } from "./components";
+import { attemptInUpload } from "./legacy";
 import { lastState } from "./read";
 import type { LastState } from "./state";
 
@@ -13,11 +14,11 @@ export interface Deployment {
   readonly redeploy?: string;
   readonly prune?: boolean;
   readonly origin?: Origin;
-  /** The IDs of the hazards that run: see stack/hazards.ts. Versions up to 0.12.0 record none. */
+  /** The IDs of the hazards that run: see stack/hazards.ts. LEGACY: versions up to 0.12.0 record none. */
   readonly hazards?: readonly string[];
   /** The `hazards` of all earlier deployments, to which a `rollback` may return. Absent if any of them recorded none. */
   readonly earlier_hazards?: readonly string[];
-  /** See stack/lost-env-files.ts. Versions up to 0.12.0 record none. */
+  /** See stack/lost-env-files.ts. LEGACY: versions up to 0.12.0 record none. */
   readonly env_sources?: readonly EnvSource[];
   /** The values of env files and of secret variables. */
   readonly hidden?: readonly string[];
@@ -62,11 +63,11 @@ export interface SavedMounts {
   readonly clusterId?: string;
   /** Set when a deployment follows a successful one, whose Command a failure would remove from the state. */
   readonly wasDeployed?: true;
-  /** The trigger of the last deployment that was begun. Versions up to 0.10.0 do not save it. */
+  /** The trigger of the last deployment that was begun. */
   readonly attempt?: string;
   /** If the last attempt has succeeded, `before` is the successful deployment before that attempt. */
   readonly attempts?: Attempts;
-  /** Versions up to 0.12.0 do not save it. */
+  /** LEGACY: versions up to 0.12.0 do not save it. */
   readonly recovery?: SavedRecovery;
 }
 
@@ -109,7 +110,7 @@ export interface StackHistory {
   readonly managerId?: number;
   /** The keys of the volumes that the last deployment created from local folders. */
   readonly folders: readonly string[];
-  /** Absent if the stack is new, or if the state has format 4 or lower. */
+  /** Absent if the stack is new. LEGACY: also absent if the state has format 4 or lower. */
   readonly savedMounts?: SavedMounts;
 }
 
@@ -133,8 +134,8 @@ export async function historyOf(namePrefix: string, name: string): Promise<Stack
     .byName<CommandOutputs>("CopyToRemote")
     .get(`${namePrefix}-stack-scripts`)?.triggers;
   // An attempt's trigger has the form `HASH #NUMBER`. If the attempt has succeeded, the deploy Command has that trigger
-  // too. Versions up to 0.10.0 upload the scripts for each attempt, and record the attempt only in that upload.
-  const lastAttempt = ownMounts?.attempt ?? uploadedFor?.[0] ?? "#0";
+  // too.
+  const lastAttempt = ownMounts?.attempt ?? attemptInUpload(uploadedFor) ?? "#0";
   const deployedFor = state.byName<CommandOutputs>("Command").get(`${namePrefix}-stack-deploy`)?.triggers;
 
   // The deploy Command's second trigger holds the settings of the last deployment: see stack/triggers.ts.

@@ -1,6 +1,7 @@
 /** Extracts facts about a swarm's Command resources from the Pulumi state saved by the last update. */
 import { type CommandOutputs, type LastLogin, valuesIn } from "./commands";
 import { lastStateOf } from "./components";
+import { formerRotationsAmong, isUnguarded, joinTriggersOf } from "./legacy";
 import { pendingCommands } from "./read";
 import { type LastResource, LastState } from "./state";
 
@@ -8,7 +9,7 @@ import { type LastResource, LastState } from "./state";
 export interface LastNode {
   /**
    * The inputs of the Command that joined the node to the swarm. `rejoinTrigger` is the arguments `swarm.generation` and
-   * `swarm.reconcile`, separated by a space. `imageDays` is missing if an earlier release ran the Command.
+   * `swarm.reconcile`, separated by a space. `imageDays` is missing if the join has set up no cleanup.
    */
   readonly join?: {
     readonly identity?: string;
@@ -29,10 +30,7 @@ export interface LastLeave {
   readonly name: string;
   readonly identity: string;
   readonly nodeId: string;
-  /**
-   * Whether the Command stores its script in the state, as in versions 0.1.0 and 0.2.0. Those scripts do not check
-   * for data loss.
-   */
+  /** Whether the Command removes the node without checking for data. */
   readonly isUnguarded: boolean;
 }
 
@@ -69,17 +67,15 @@ export class LastSwarm {
   /** Returns the inputs with which a node last joined the swarm, received the scripts and was updated. */
   public node(name: string): LastNode {
     const joined = this.command(`${name}-join`);
-    const joinInputsOf = ({ triggers = [], stdin, connection }: Partial<CommandOutputs>) => ({
-      identity: triggers[0],
-      host: connection?.host,
-      imageDays: valuesIn(stdin).image_days as number | undefined,
-      hasTunnel: valuesIn(stdin).tunnel_address !== undefined,
-    });
+    const values = valuesIn(joined?.stdin);
 
     return {
-      // Join Commands of version 0.1.0 have no trigger for `generation` and `reconcile`, so assume the defaults: "0 "
-      // means generation 0 and an empty `reconcile`.
-      join: joined && { ...joinInputsOf(joined), rejoinTrigger: joined.triggers?.[1] ?? "0 " },
+      join: joined && {
+        ...joinTriggersOf(joined),
+        host: joined.connection?.host,
+        imageDays: values.image_days as number | undefined,
+        hasTunnel: values.tunnel_address !== undefined,
+      },
       copiedTo: this.copies.get(`${this.namePrefix}-${name}-scripts`)?.remotePath,
       updatedFor: this.triggersOf(`${name}-update`) ?? [],
     };
@@ -135,15 +131,9 @@ export class LastSwarm {
     return connection?.host ? { ...connection, host: connection.host } : undefined;
   }
 
-  /**
-   * The names of the rotation Commands that version 0.1.0 created. They are recognized by their missing `update`
-   * property, which later releases always set.
-   */
+  /** The names of the rotation Commands that no longer exist in the program, and that must not be deleted. */
   public get formerRotations(): string[] {
-    return ["ca-rotation", "worker-token-rotated", "manager-token-rotated"].filter(name => {
-      const rotation = this.command(name);
-      return rotation !== undefined && rotation.update === undefined;
-    });
+    return formerRotationsAmong(name => this.command(name));
   }
 
   /** The IDs of the swarm nodes whose droplets were known to be deleted at the time of the last `pulumi up`. */
@@ -151,7 +141,7 @@ export class LastSwarm {
     return this.triggersOf("data")?.[1]?.split(" ").filter(Boolean) ?? [];
   }
 
-  /** Returns whether the node's leave Command comes from an earlier release, which does not check for data loss. */
+  /** Returns whether the node's leave Command removes the node without checking for data. */
   public isUnguarded(node: string): boolean {
     return isUnguarded(this.command(`${node}-leave`));
   }
@@ -190,11 +180,13 @@ export class LastSwarm {
    * @param generation - A value of `swarm.generation`, which the user increases to form a new swarm.
    */
   public managersOf(generation: number): { readonly name: string; readonly dropletId: string }[] {
-    return this.commandsIncludingPending.flatMap(({ name, outputs: { triggers = [] } }) =>
-      /^manager-\d.*-join$/.test(name) && parseInt(triggers[1] ?? "0") === generation
-        ? { name: name.slice(0, -"-join".length), dropletId: triggers[0] ?? "" }
-        : [],
-    );
+    return this.commandsIncludingPending.flatMap(({ name, outputs }) => {
+      if (!/^manager-\d.*-join$/.test(name)) return [];
+      const { identity: dropletId = "", rejoinTrigger } = joinTriggersOf(outputs);
+      return parseInt(rejoinTrigger) === generation
+        ? { name: name.slice(0, -"-join".length), dropletId }
+        : [];
+    });
   }
 
   private command(name: string): Partial<CommandOutputs> | undefined {
@@ -209,10 +201,6 @@ export class LastSwarm {
 export function isLeaveOf(node: string, leave: Partial<CommandOutputs>): boolean {
   const commandLine = leave.delete ?? leave.update;
   return typeof commandLine !== "string" || commandLine.replaceAll("'", "").endsWith(` ${node}`);
-}
-
-function isUnguarded(leave?: Partial<CommandOutputs>): boolean {
-  return typeof leave?.delete === "string" && !leave.delete.includes("leave.py");
 }
 
 /** Returns the named swarm's Commands from the last Pulumi state. */

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { ExistingCluster } from "../account/existing-cluster";
 import { raise } from "../common/errors";
-import { formerly } from "../common/former-urns";
+import { legacyUrn } from "../common/legacy-urns";
 import { reservedIpOptions } from "./reserved-ip-options";
 
 interface ControlArgs {
@@ -29,7 +29,7 @@ export function controlAddress(
       {
         ...reservedIpOptions(name, { found: existingCluster, sibling: tag }, parent),
         ignoreChanges: ["dropletId"],
-        aliases: [formerly("reservedIp", name, parent)],
+        aliases: [legacyUrn("reservedIp", name, parent)],
       },
     );
 

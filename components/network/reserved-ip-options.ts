@@ -35,8 +35,9 @@ export function reservedIpOptions(
 }
 
 /**
- * Returns the IP that a refresh may have dropped from the state, if the account still has that IP. Version 0.11.0 gave an IP
- * the Pulumi stack's token even if a transform had put the cluster into another account, so a refresh does not find the IP.
+ * Returns the IP that a refresh may have dropped from the state, if the account still has that IP.
+ * LEGACY: version 0.11.0 gave an IP the Pulumi stack's token even if a transform had put the cluster into another account,
+ * so a refresh does not find the IP.
  *
  * The last state does not show what the refresh of this run has dropped. Pulumi ignores the import of an IP that it still has.
  */

@@ -55,7 +55,7 @@ export function vpcOf(
 
 /**
  * Prevents the deletion of a VPC that the cluster created, if the `vpc` argument no longer asks for it but the cluster
- * still has a droplet in it. This applies to clusters from version 0.1.0, which always created a VPC.
+ * still has a droplet in it. LEGACY: this applies to clusters from version 0.1.0, which always created a VPC.
  *
  * @returns A list with the VPC, or an empty list.
  */

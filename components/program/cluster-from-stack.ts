@@ -72,8 +72,8 @@ export function clusterFromStack(reference: pulumi.StackReference): ClusterOutpu
 }
 
 /**
- * Builds `access` from the referenced stack's outputs. Stacks deployed by earlier releases do not export `sshUser` and
- * `sshPort`, so for those stacks the user and port are parsed from the `dockerHost` URL.
+ * Builds `access` from the referenced stack's outputs.
+ * LEGACY: earlier versions have exported no `sshUser` and `sshPort`, so those values are then parsed from `dockerHost`.
  */
 function accessOf(reference: pulumi.StackReference): pulumi.Output<unknown> {
   return pulumi.secret({ stack: reference.name, outputs: reference.outputs }).apply(({ stack, outputs }) => {

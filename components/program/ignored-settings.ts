@@ -9,6 +9,7 @@ import { isMap, isNode, parseDocument, stringify, visit } from "yaml";
 
 import { projectFile, stackFiles } from "../common/pulumi-stacks";
 import { Reading } from "../common/reading";
+import { readText } from "../common/text";
 import { isTypoOf, SYNONYMS } from "../common/typos";
 import type { IgnoredSetting } from "../last-state/ignored-settings";
 import { wasSettingInEffect } from "../last-state/settings-in-effect";
@@ -16,7 +17,6 @@ import { NO_BREAK_SPACE } from "../stack/compose/lookalikes";
 import { isTree, type Tree } from "../stack/compose/tree";
 import { byNamespace, decodeValue } from "./settings";
 import { COMMON_KEYS, KEYS, PROJECT_OF_CLONE } from "./table";
-import { readText } from "../common/text";
 
 /** A key as the user has written it. */
 interface WrittenKey {

@@ -7,6 +7,7 @@ import * as path from "node:path";
 
 import * as pulumi from "@pulumi/pulumi";
 import { parseDocument, visit } from "yaml";
+
 import { readText } from "../common/text";
 
 /** A config value that Pulumi.STACK.yaml contains in plain text, not encrypted. */

@@ -13,9 +13,9 @@ main() {
     return
   fi
   install_store "$ROLE" "$ADDRESS" "$STORE_PORT"
-  # A node that joined under an earlier version of this package lacks the host image.
+  # LEGACY: a node that joined under an earlier version of this package lacks the host image.
   create_host_image
-  # The timer may run an earlier version's script, which would keep the store's images forever.
+  # LEGACY: the timer may run an earlier version's script, which would keep the store's images forever.
   if [[ -e $TIMER_INPUTS/images.json ]] && ! grep -qF "$PWD/" "$UNITS/digitalocean-swarm-images.service"; then
     schedule_cleanup "$(tr -cd 0-9 <"$TIMER_INPUTS/images.json")"
   fi

@@ -8,10 +8,10 @@ import { isNode, parseDocument } from "yaml";
 import { git } from "../common/git";
 import { stackFiles } from "../common/pulumi-stacks";
 import { oncePerRun } from "../common/run";
+import { readText } from "../common/text";
 import type { Merged } from "./compose/compose";
 import { isFile } from "./compose/load/files";
 import { isLocalOnly, NOT_READ, readLocalEntries } from "./compose/translate/local-variables";
-import { readText } from "../common/text";
 
 /** Several stacks may have a copy of the same file. */
 const notedFiles = oncePerRun(() => new Set<string>());

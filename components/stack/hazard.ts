@@ -17,8 +17,8 @@ export interface Hazard extends ValidationError {
   /** Set if the user has consented, and should still be reminded. Such a hazard is only a warning. */
   readonly isAllowed?: boolean;
   /**
-   * Returns whether the hazard was in a deployment by version 0.12.0 or earlier, which recorded no hazards. By default,
-   * that is assumed if the deployment had the service.
+   * LEGACY: returns whether the hazard was in a deployment by version 0.12.0 or earlier, which recorded no hazards. By
+   * default, that is assumed if the deployment had the service.
    */
   readonly wasIn?: (deployed: DeployedBefore) => boolean;
   /** Returns whether the hazard is only a warning, given the services of the last successful deployment. */

@@ -106,8 +106,8 @@ function lostEnvironment(
 }
 
 /**
- * Versions up to 0.12.0 record no env files, but list the values that they have masked. So a missing file is assumed to
- * have provided each masked value that a service would lose, and that nothing replaces.
+ * LEGACY: versions up to 0.12.0 record no env files, but list the values that they have masked. So a missing file is
+ * assumed to have provided each masked value that a service would lose, and that nothing replaces.
  */
 function guessSources(
   sources: Sources,

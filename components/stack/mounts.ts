@@ -31,8 +31,8 @@ export function mountsOf(
   if (savedMounts?.mounts) return splitMounts(present, savedMounts.mounts);
   if (isNew) return splitMounts(present, []);
 
-  // An older version has saved no mounts. If its compose file does not tell them either, no mount counts as new, because
-  // a new mount may start empty.
+  // LEGACY: an older version has saved no mounts. If its compose file does not tell them either, no mount counts as new,
+  // because a new mount may start empty.
   return splitMounts(present, lastDeployedMounts(stack, deployedFor?.[0]) ?? present);
 }
 

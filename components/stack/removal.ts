@@ -66,7 +66,7 @@ export function removal(context: StackContext): pulumi.Resource {
 }
 
 /**
- * Returns an alias for the name that the removal Command had in version 0.3.0, so that upgrading this package keeps the
+ * LEGACY: returns an alias for the name that the removal Command had in version 0.3.0, so that an upgrade keeps the
  * Command. If the stack was renamed, returns an alias that matches nothing. Pulumi then deletes the old Command, which
  * removes the stack with the old name from the swarm.
  */

@@ -38,8 +38,8 @@ export function requestOf(context: StackContext, plan: Plan): Request {
   const { real } = plan;
   const { redeploy = "", prune = true, rollback = true } = args;
 
-  // A further key would deploy the stacks of earlier versions again. So would the default of `readinessCheck`, which is
-  // therefore among the details.
+  // LEGACY: a further key would deploy the stacks of earlier versions again. So would the default of `readinessCheck`,
+  // which is therefore among the details.
   const settings = {
     redeploy,
     prune,

@@ -2,6 +2,7 @@
 import * as path from "node:path";
 
 import { committedTextOf, isIgnoredByGit } from "../common/git";
+import { readText } from "../common/text";
 import { accessTo, type OpenPortsOutput } from "../network/ports";
 import { imageOf } from "./build/dockerfile";
 import type { Compose, Merged, Sources } from "./compose/compose";
@@ -14,7 +15,6 @@ import { getOwnProperty, listOf, type Tree, treeOf } from "./compose/tree";
 import { isKnownToOthers, keyBytesFor, samplesIn, SIGNING_KEY } from "./compose/weak-secrets";
 import type { Hazard } from "./hazard";
 import { portsOf } from "./ports";
-import { readText } from "../common/text";
 
 /** A signing key, with the services that have the same value under this name. */
 interface Key {

@@ -17,25 +17,12 @@ import { resultOf } from "../swarm/commands/result";
 import { STACK, type SwarmStackArgs } from "./args";
 import { connectionTo, type StackContext } from "./context";
 import type * as Deployments from "./deploy";
+import { parseDeploymentResult, type ServiceOutput } from "./deployment-result";
 import type * as Plans from "./plan";
 import { proxyStacks } from "./program-ingress";
 import { removal } from "./removal";
 import { namesOf } from "./setting-names";
 import { announceUrls, checkUrls } from "./urls";
-
-/** A service of a stack, as of the last deployment. */
-export interface ServiceOutput {
-  /** The service's name in the swarm, such as `shop_web`. */
-  readonly name: string;
-  /** The service's image, including the digest if the image comes from a registry. */
-  readonly image: string;
-  /** The number of running tasks. */
-  readonly replicas: number;
-  /** The published ports, such as `80/tcp`. */
-  readonly ports: string[];
-  /** The URLs from the service's `x-ports`. */
-  readonly urls: string[];
-}
 
 /**
  * Deploys a compose file to a swarm. `pulumi up` succeeds only if every service that it changes is healthy.
@@ -138,9 +125,8 @@ function servicesOf(
   const isValid = known(attempt).then(() => true);
   const printed = pulumi.all([resultOf(command, "list of services"), command.stdout, isValid]);
   return pulumi.unsecret(printed).apply(async ([servicesJson, stdout]) => {
-    // States written by older versions of this package have no `urls`.
-    const listed = JSON.parse(servicesJson) as Omit<ServiceOutput, "urls">[];
-    const services = listed.map(service => ({ urls: [], ...service }));
+    const result = parseDeploymentResult(servicesJson, stdout);
+    const { services } = result;
     const triggers = await known(command.triggers);
     const isSkipped = !triggers?.includes(await known(attempt));
     if (isSkipped) return services;
@@ -153,7 +139,7 @@ function servicesOf(
         `${unchecked.join(", ")}: the stack is unchanged, so its images were not checked, despite \`pull_policy: always\`. To deploy a tag that was pushed again, change \`${context.settingPrefix}redeploy\``,
         context.parent,
       );
-    await checkUrls(context, { services, stdout, isNew });
+    await checkUrls(context, { ...result, isNew });
     return services;
   });
 }

@@ -21,6 +21,7 @@ import { retryCertificates } from "./certificate-retry";
 import type { Compose } from "./compose/compose";
 import { treeOf } from "./compose/tree";
 import type { StackContext } from "./context";
+import type { DeploymentResult } from "./deployment-result";
 import { portsOf } from "./ports";
 import { ingressOf } from "./program-ingress";
 
@@ -39,14 +40,7 @@ const PAUSE_MS = 1000;
 const reported = oncePerRun(() => new Set<string>());
 
 /** The result of a stack's latest deployment. */
-export interface Deployed {
-  readonly services: readonly {
-    readonly name: string;
-    readonly replicas: number;
-    readonly urls: string[];
-    readonly ports: string[];
-  }[];
-  readonly stdout: string;
+export interface Deployed extends DeploymentResult {
   /** Whether the deployment ran during this `pulumi up`, rather than an earlier one. */
   readonly isNew: boolean;
 }
@@ -87,20 +81,19 @@ export function announceUrls(
  */
 export async function checkUrls(context: StackContext, deployed: Deployed): Promise<void> {
   const { errorPrefix, cluster, parent } = context;
-  const printed = routesOf(deployed);
   if (pulumi.runtime.isDryRun() || !surroundings().makesOptionalRequests) return;
 
   const ingress = cluster && ingressOf(cluster.resource);
   // The deployment script prints the ingress's address. Trust that address only if the script ran in this `pulumi up`,
   // because an ingress in another project may have changed its address since an earlier run.
-  const printedAddress = deployed.isNew && printed.address ? printed.address : undefined;
-  const address = ingress && printed.routes.length > 0 ? await known(ingress.address) : printedAddress;
+  const printedAddress = deployed.isNew && deployed.address ? deployed.address : undefined;
+  const address = ingress && deployed.routes.length > 0 ? await known(ingress.address) : printedAddress;
   const deadline = Date.now() + RETRY_TIMEOUT_MS;
   // Only these URLs are retried, and can fail the update.
   const required = new Set(
-    printed.routes.filter(route => deployed.isNew && !route.mayFail).map(({ url }) => url),
+    deployed.routes.filter(route => deployed.isNew && !route.mayFail).map(({ url }) => url),
   );
-  const routes = printed.routes.map(route => ({ ...route, hasBalancer: ingress?.hasBalancer }));
+  const routes = deployed.routes.map(route => ({ ...route, hasBalancer: ingress?.hasBalancer }));
   const checks = await Promise.all(
     routes.map(async route => ({
       route,
@@ -171,15 +164,11 @@ async function afterCertificateRetry(
  */
 async function checkPorts(
   { cluster, connection }: StackContext,
-  { services, stdout, isNew }: Deployed,
+  { services, allowedPorts, isNew }: Deployed,
 ): Promise<UrlStatus[]> {
   const [open, login] = await Promise.all([cluster && known(cluster.openPorts), known(connection)]);
   if (!open || !login) return [];
 
-  // The deployment script prints the ports whose label allows a 5xx status.
-  const { ports: allowed = [] } = JSON.parse(/\{"ports".*\}$/m.exec(stdout)?.[0] ?? "{}") as {
-    ports?: PortRoute[];
-  };
   const deadline = Date.now() + (isNew ? PORT_TIMEOUT_MS : 0);
   const check = async (route: PortRoute): Promise<UrlStatus[]> => {
     const status = await checkPort(route, login.host);
@@ -192,21 +181,10 @@ async function checkPorts(
       .filter(text => replicas > 0 && text.endsWith("/tcp") && hasUrl(parseInt(text), open))
       .map(
         text =>
-          allowed.find(({ port }) => port === parseInt(text)) ?? { port: parseInt(text), service: name },
+          allowedPorts.find(({ port }) => port === parseInt(text)) ?? { port: parseInt(text), service: name },
       ),
   );
   return (await Promise.all(routes.map(check))).flat();
-}
-
-/**
- * Parses the routes that scripts/deploy/apply/report.py printed. Deployments by older versions of this package printed none,
- * so their routes are derived from the services' URLs.
- */
-function routesOf({ services, stdout }: Deployed): { routes: readonly Route[]; address?: string } {
-  const line = stdout.match(/\{"routes".*\}$/gm)?.at(-1);
-  if (line) return JSON.parse(line) as { routes: Route[]; address: string };
-  const running = services.filter(({ replicas }) => replicas > 0);
-  return { routes: running.flatMap(({ name, urls }) => urls.map(url => ({ url, service: name, ids: [] }))) };
 }
 
 /** Requests a route's URL until its service responds or the deadline passes, and returns the last status. */

@@ -32,6 +32,10 @@ export interface SwarmSettings {
   readonly timeouts: Required<Timeouts>;
 }
 
+/** Returns the value whose change repeats every host's join. */
+export const rejoinTriggerOf = ({ generation, reconcile }: SwarmSettings): string =>
+  `${generation} ${reconcile}`;
+
 /**
  * The defaults of `timeouts`. Commands with only an `update` script always use the default `ssh` timeout, because otherwise
  * changing `timeouts.ssh` would change their input and make them run.

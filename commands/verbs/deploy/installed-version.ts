@@ -2,9 +2,9 @@
 import * as path from "node:path";
 
 import { projectFile } from "../../../components/common/pulumi-stacks";
+import { readText } from "../../../components/common/text";
 import { treeOf } from "../../../components/stack/compose/tree";
 import { MANIFEST } from "../../common/package";
-import { readText } from "../../../components/common/text";
 
 const LOCK_FILE = "package-lock.json";
 const PACKAGE_FOLDER = `node_modules/${MANIFEST.name}`;

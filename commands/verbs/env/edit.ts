@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 
+import { readText } from "../../../components/common/text";
 import { PrivateFolder } from "../../../components/ssh/private-folder";
 import { escaped, parseEnvFile } from "../../../components/stack/compose/load/env-file";
 import { interpolate } from "../../../components/stack/compose/load/variables";
@@ -14,7 +15,6 @@ import { entriesOf, setValue, unsetValue } from "../../values/change";
 import type { Values } from "../../values/values";
 import { groupsOf } from "./groups";
 import { checkName, servicesNamed } from "./input";
-import { readText } from "../../../components/common/text";
 
 const HEADER = `# The values in effect. Add, change or delete lines, then save and quit.
 # A line applies to the services of the heading above it. You can add headings.

@@ -1,4 +1,5 @@
 /** Prompts for a value and its services, or reads the value from stdin. */
+import { decodeText } from "../../../components/common/text";
 import { deployedName } from "../../../components/stack/compose/translate/service-names";
 import { report } from "../../common/print";
 import { CommandFailed } from "../../common/process";
@@ -7,7 +8,6 @@ import { MAX_BYTES, MAX_KIB } from "../../pulumi/config-size";
 import type { Target } from "../../values/change";
 import type { Values } from "../../values/values";
 import { groupsOf } from "./groups";
-import { decodeText } from "../../../components/common/text";
 
 /**
  * Throws unless the text is a valid variable name. The error does not quote the text, which may be a

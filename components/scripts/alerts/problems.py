@@ -26,8 +26,8 @@ Problems = Mapping[str, TrackedProblem]
 
 def with_current_keys(stored: Problems) -> Problems:
     """Returns the stored problems under the keys that today's checks give them, so that an upgrade neither
-    repeats an alert nor keeps it forever. Version 0.11.0 stored a blocked encrypted network under the rule
-    of the overlay probe, and only its text tells them apart."""
+    repeats an alert nor keeps it forever. LEGACY: version 0.11.0 stored a blocked encrypted network under the
+    rule of the overlay probe, and only its text tells them apart."""
     problems = {}
     for key, problem in stored.items():
         rule, _, about = key.partition(" ")

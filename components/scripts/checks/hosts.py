@@ -40,7 +40,7 @@ def problems_of(node: Node) -> list[Violation]:
         what = f"{node.name} does not report on its disks ({error})"
         return [Violation(Rule.NODE, node.name, what, fix, node_id=node.id)]
 
-    # A node with older scripts, or without Python, reports only on its disks.
+    # A node without Python, or with older scripts (LEGACY), reports only on its disks.
     with suppress(NodeError):
         use_report(node.id, result_in(lines[-1], Containers))
 

@@ -110,7 +110,7 @@ def fallback_routers_of(
             **{
                 key: value for key, value in options.items() if key.lower().startswith(("entrypoints", "tls"))
             },
-            # Without the parentheses, earlier versions of this package would see another stack's rule.
+            # LEGACY: without the parentheses, earlier versions' scripts would see another stack's rule.
             "rule": f"({rule})",
             # Traefik takes a priority of 0 for the default.
             "priority": str(priority_of(options) - 1 or -1),

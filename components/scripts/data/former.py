@@ -108,9 +108,9 @@ def refuse_unchecked(node: str, node_id: str, is_listed: bool = False) -> None:
 
 
 def guard_earlier_versions() -> None:
-    """Replaces older installed versions of leave.py, which remove a node without fully checking for data,
-    with links to the current version. Pulumi may still run an older version, because it removes a node with
-    the command line that an earlier `up` stored."""
+    """LEGACY: replaces older installed versions of leave.py, which remove a node without fully checking for
+    data, with links to the current version. Pulumi may still run an older version, because it removes a node
+    with the command line that an earlier `up` stored."""
     here = Path.cwd()
     # Each version's folder is named with seven hexadecimal digits. The newest check is that of files.
     for folder in here.parent.glob("[0-9a-f]" * 7):

@@ -7,6 +7,6 @@ once its node is removed.
 
 Three configs of the stack hold a job's history, the log of its last run, and its registry login, which the
 engine does not return with a service. A run starts only after a versioned update of the history, so two
-managers cannot both start it. A fourth config names the failed run that the user has dismissed. It is no
-field of the history, which the timer of an earlier version must be able to read.
+managers cannot both start it. A fourth config names the failed run that the user has dismissed.
+LEGACY: it is no field of the history, which the timer of an earlier version must be able to read.
 """

@@ -18,7 +18,7 @@ class DiskReport:
     found: frozenset[str] = frozenset()
     # Those that a file on the host lists as abandoned.
     abandoned: frozenset[str] = frozenset()
-    # Whether the report lists every volume, and has the fields below. Up to version 0.11.0, none did.
+    # Whether the report lists every volume, and has the fields below.
     is_complete: bool = False
     # Those that exist without files.
     empty: frozenset[str] = frozenset()

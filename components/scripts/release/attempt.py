@@ -5,24 +5,17 @@ changes, so that they survive an interruption and the replacement of a manager.
 """
 
 from collections.abc import Callable, Iterable
-from dataclasses import asdict, dataclass, fields
-from pathlib import Path
+from dataclasses import asdict, dataclass
 
 from client.state import State, create_or_update, find_config, remove
 from model.spec import ServiceSpec
 from release.history import config_name, parse_versions, read_releases
+from release.legacy import remove_attempt_files, with_attempt_files
 from release.parts import is_same_image
-from release.record import Attempt, Versions
+from release.record import NAME_SETS, Attempt, Versions
 from shared.engine import Json
 from shared.progress import retry
 from shared.service_labels import STACK_LABEL, VERSION_LABEL
-
-# Up to version 0.8.0, each set of names was a file in the stack's folder. The next write imports them.
-LEGACY_FILES = {
-    field.name: Path(field.name.replace("_", "-"))
-    for field in fields(Attempt)
-    if field.default == frozenset()
-}
 
 
 @dataclass(frozen=True)
@@ -36,11 +29,11 @@ class AttemptStore:
 
     def read(self) -> Attempt:
         """Returns what the stack's deployments have begun since the last successful deployment."""
-        value = with_legacy_files(retry(self.who, self.state).value)
+        value = with_attempt_files(retry(self.who, self.state).value)
         return Attempt(
             parse_versions(value.get("attempted", {})),
             attempted_redeploy=value.get("attempted_redeploy", ""),
-            **{key: frozenset(value[key]) for key in LEGACY_FILES},
+            **{key: frozenset(value[key]) for key in NAME_SETS},
         )
 
     def add(self, **names: Iterable[str]) -> None:
@@ -76,12 +69,12 @@ class AttemptStore:
 
     def update(self, changes_of: Callable[[Json], Json]) -> None:
         """Merges the fields that `changes_of` returns into the stored value. Removes the config once all
-        fields are empty, and deletes the files of older versions, whose contents the config now has."""
+        fields are empty."""
 
         def write() -> None:
             """Reads the config, applies the changes, and saves the non-empty fields or removes the config."""
             state = self.state()
-            before = with_legacy_files(state.value)
+            before = with_attempt_files(state.value)
             merged = {**before, **changes_of(before)}
             after = {key: entries for key, entries in merged.items() if entries}
             if after:
@@ -90,14 +83,7 @@ class AttemptStore:
                 remove("configs", state.config["ID"])
 
         create_or_update(self.who, write)
-        for file in LEGACY_FILES.values():
-            file.unlink(missing_ok=True)
-
-
-def with_legacy_files(value: Json) -> Json:
-    """Returns `value` merged with the names that versions up to 0.8.0 stored in files."""
-    stored = {key: file.read_text().split() if file.is_file() else [] for key, file in LEGACY_FILES.items()}
-    return {**value, **{key: sorted({*value.get(key, []), *names}) for key, names in stored.items()}}
+        remove_attempt_files()
 
 
 def is_rejected(who: str, one_off: ServiceSpec) -> bool:

@@ -7,14 +7,14 @@ import base64
 import json
 import time
 import zlib
-from collections.abc import Mapping
-from dataclasses import asdict, fields, replace
+from dataclasses import asdict, fields
 from typing import TypeVar
 
 from client.state import create_config, find_config, remove
 from model.hashing import hash_of
 from release.index import label_of, protected_records, record_configs
-from release.parts import differing, without_tag
+from release.legacy import with_derived_hold
+from release.parts import without_tag
 from release.record import Hold, ReleaseRecord, ServiceRecord, Settings, Summary, Version, Versions
 from shared.engine import Json
 from shared.progress import retry
@@ -31,24 +31,6 @@ def read_releases(who: str, stack: str) -> list[ReleaseRecord]:
         record.summary.number: record for record in map(parse_record, record_configs(who).get(stack, []))
     }
     return [with_derived_hold(record, records) for record in records.values()]
-
-
-def with_derived_hold(record: ReleaseRecord, records: Mapping[int, ReleaseRecord]) -> ReleaseRecord:
-    """Adds the rolled-back versions to a rollback's record if version 0.8.0 wrote it without them. They are
-    derived by comparing the restored release with the last deployed release.
-
-    records: all of the stack's releases, keyed by number."""
-    summary = record.summary
-    # The record already lists those versions, or nothing is rolled back.
-    if summary.held is not None or summary.restores == summary.deployed:
-        return record
-
-    one_offs = records.get(summary.original, record).steps
-    hold = Hold(
-        rejected=differing(records.get(summary.last_deployed, record).versions, record.versions),
-        steps=sorted(name for name, version in record.steps.items() if one_offs.get(name) != version),
-    )
-    return replace(record, steps=one_offs, hold=hold)
 
 
 def parse_record(config: Json) -> ReleaseRecord:

@@ -44,8 +44,8 @@ def required_pages(who: str) -> set[str]:
 def configs_of_recent_versions(configs: Sequence[Json], key: str) -> list[Json]:
     """Returns the configs of a stack's latest releases, and of the newest release of each recent version.
 
-    key: the label's field that tells versions apart. Version 0.8.0 did not store it, so the images are the
-    fallback."""
+    key: the label's field that tells versions apart. LEGACY: version 0.8.0 did not store it, so the images
+    are the fallback."""
     newest: dict[str, Json] = {}
     for config in reversed(configs):
         label = label_of(config)

@@ -1,7 +1,7 @@
 """The types of what the swarm remembers of a stack's releases. Fields with a default may be missing there."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, fields
 from typing import Optional
 
 
@@ -20,7 +20,7 @@ class Summary:
     deployed: Optional[int] = None
     # Whether a deployment has made this release, and has kept that rollback.
     keeps: bool = False
-    # What deployments keep rolled back, as in `shop_web: image`. Version 0.8.0 did not record that.
+    # What deployments keep rolled back, as in `shop_web: image`. LEGACY: version 0.8.0 did not record that.
     held: Optional[Sequence[str]] = None
     # The services that may be applications, and still run a later version.
     partial: Sequence[str] = ()
@@ -73,7 +73,7 @@ class Version:
     # For a built image: a hash of its sources, without the stack's compose files and the commit's hash.
     # A `+` and a hash of the stack's `redeploy` follow.
     source: str = ""
-    # The mounts that the label `move-files` names. Version 0.8.0 did not record them.
+    # The mounts that the label `move-files` names. LEGACY: version 0.8.0 did not record them.
     moved: Optional[Sequence[str]] = None
 
 
@@ -91,7 +91,7 @@ class ServiceRecord:
     has_listened: Optional[bool]
     needs: Sequence[str]
     behind: Sequence[str]
-    # Versions up to 0.11.0 did not record it.
+    # LEGACY: versions up to 0.11.0 did not record it.
     is_application: Optional[bool] = None
 
 
@@ -106,7 +106,7 @@ class Hold:
     interrupted: Versions = field(default_factory=dict)
     # The one-offs and `pre_start` hooks of both.
     steps: Sequence[str] = ()
-    # The `ReleaseRecord.step_codes` of both. Empty if version 0.8.0 has recorded none.
+    # The `ReleaseRecord.step_codes` of both. LEGACY: empty if version 0.8.0 has recorded none.
     step_codes: Sequence[str] = ()
     # The `redeploy` of the interrupted deployment.
     redeploy: str = ""
@@ -166,3 +166,7 @@ class Attempt:
     hidden_files: frozenset[str] = frozenset()
     # The addresses of localhost in the sites' scripts of which a deployment has warned.
     local_addresses: frozenset[str] = frozenset()
+
+
+# The fields of `Attempt` that are sets of names.
+NAME_SETS = [each.name for each in fields(Attempt) if each.default == frozenset()]

@@ -4,12 +4,12 @@
  */
 import * as path from "node:path";
 
+import { readText } from "../../common/text";
 import { interpolate } from "../compose/load/variables";
 import type { Build } from "../compose/translate/builds";
 import { isFolder, isInside, unlessUnreadable } from "../compose/translate/folders";
 import { getOwnProperty } from "../compose/tree";
 import { isIgnored } from "./context";
-import { readText } from "../../common/text";
 
 /** Stands for `$BUILDARCH`, which differs between the machines of a team. */
 export const BUILDER_ARCHITECTURE = "builder";

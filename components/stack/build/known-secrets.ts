@@ -2,6 +2,7 @@
 import * as path from "node:path";
 
 import { committedTextOf, isCommitted } from "../../common/git";
+import { readText } from "../../common/text";
 import type { Compose } from "../compose/compose";
 import { ErrorCollector } from "../compose/errors";
 import { Disk } from "../compose/load/disk";
@@ -16,7 +17,6 @@ import type { Hazard } from "../hazard";
 import { type Entry, ignoreFileOf } from "./context";
 import { buildMayRead, imageOf, isNamedInDockerfile, type Stage } from "./dockerfile";
 import { lineFor } from "./dockerignore";
-import { readText } from "../../common/text";
 
 export const IN_HISTORY = "anybody who pulls the image could read in the image's history";
 

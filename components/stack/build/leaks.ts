@@ -3,6 +3,7 @@ import * as path from "node:path";
 
 import type { ValidationError } from "../../common/errors";
 import { isCommitted } from "../../common/git";
+import { readText } from "../../common/text";
 import type { Compose } from "../compose/compose";
 import { isEnvFile, parseEnvFile } from "../compose/load/env-file";
 import { isOptional } from "../compose/load/variables";
@@ -14,7 +15,6 @@ import { type Entry, ignoreFileOf } from "./context";
 import { buildMayRead, destinationsOf, imageOf, isNamedInDockerfile } from "./dockerfile";
 import { lineFor } from "./dockerignore";
 import { IN_HISTORY } from "./known-secrets";
-import { readText } from "../../common/text";
 
 /** Shorter secrets are not searched for, because they could occur in any text by chance. */
 const MIN_SECRET_LENGTH = 8;

@@ -45,10 +45,10 @@ export async function liveRelease(
   return (await (await queries()).get(managerKeyOf(login)))?.get(stack);
 }
 
-/** What the planner says about a deployment. The scripts of an earlier version send only warnings. */
+/** What the planner says about a deployment. */
 export interface PlannedMessages {
-  readonly refusals?: readonly string[];
-  readonly notes?: readonly string[];
+  readonly refusals: readonly string[];
+  readonly notes: readonly string[];
   readonly warnings: readonly string[];
 }
 
@@ -83,7 +83,13 @@ export function startPlanner(
     const program = new RemoteProgram(login, script);
     program.stdin.end(request);
     return {
-      messages: () => program.response<PlannedMessages>(PLAN_SECONDS),
+      // LEGACY: the manager may still have the scripts of an earlier version, which send only warnings.
+      messages: async () => ({
+        refusals: [],
+        notes: [],
+        warnings: [],
+        ...(await program.response<Partial<PlannedMessages>>(PLAN_SECONDS)),
+      }),
       close: program.close,
     };
   } catch (error) {

@@ -11,7 +11,7 @@ import type { PlannedMessages } from "./live";
  */
 export function reportPlannedMessages(
   { parent, errorPrefix }: Pick<StackContext, "parent" | "errorPrefix">,
-  { refusals = [], notes = [], warnings }: PlannedMessages,
+  { refusals, notes, warnings }: PlannedMessages,
 ): void {
   for (const text of notes.map(printable)) logMessage(parent, { kind: "note", text }, `note: ${text}`);
   for (const text of warnings) void log.warn(printableLines(text), parent);

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import { formerly } from "../../common/former-urns";
+import { legacyUrn } from "../../common/legacy-urns";
 import { orLastValue } from "../../common/skipped";
 import { lastDockerApi } from "../../last-state/outputs";
 import { DOCKER_API_PORT } from "../../network/ports";
@@ -57,7 +57,7 @@ export class DockerApi extends pulumi.ComponentResource {
       name,
       {},
       // The certificates are replaced each year, so they must not inherit the cluster's `protect`.
-      { ...opts, protect: false, aliases: [formerly("dockerApi", name, opts.parent)] },
+      { ...opts, protect: false, aliases: [legacyUrn("dockerApi", name, opts.parent)] },
     );
 
     const { context, managers, renewal } = args;

@@ -28,7 +28,7 @@ export interface Bootstrap {
    * since have been given to another host.
    */
   readonly hostname: string;
-  /** Whether the report includes the join tokens. Reports from older versions of this package do not. */
+  /** Whether the report includes the join tokens. LEGACY: the reports of earlier versions do not. */
   readonly hasTokens: boolean;
 }
 

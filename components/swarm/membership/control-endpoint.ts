@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import { formerly } from "../../common/former-urns";
+import { legacyUrn } from "../../common/legacy-urns";
 import { assignReservedIp } from "../../network/assignment";
 import type { HostFacts } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
@@ -27,7 +27,7 @@ export function assignToFirstManager(
   const assignment = assignReservedIp(name, reservedIp, dropletId, {
     parent,
     deletedWith: reservedIp,
-    aliases: [formerly("reservedIpAssignment", name, parent)],
+    aliases: [legacyUrn("reservedIpAssignment", name, parent)],
   });
 
   args.cluster?.onAssigned(assignment);

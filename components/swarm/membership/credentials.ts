@@ -8,7 +8,7 @@ import { known } from "../../common/run";
 import type { SwarmContext } from "../commands/context";
 import { findResult, idOf, relayWarnings, resultOf, stdoutOf } from "../commands/result";
 import { BOUNDS, input, type Inputs } from "../commands/script";
-import { rejoinTriggerOf } from "../released-states";
+import { rejoinTriggerOf } from "../resolve";
 import { digest } from "../updates/software";
 import { askForTokens } from "./ask-managers";
 import type { Initialised, JoinTokens } from "./bootstrap";

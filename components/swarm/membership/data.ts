@@ -97,7 +97,7 @@ export function saveDataLabels(
       // last `pulumi up`. Emptying the list would change the Command's input, and make it run again needlessly.
       GONE: gone.length > 0 ? gone : last.goneNodes,
       FORMER: dropletsToDelete(former, leaving, existingCluster),
-      // Nodes whose removal script comes from an older version, and does not check for data loss.
+      // LEGACY: nodes whose removal script comes from an older version, and does not check for data loss.
       UNGUARDED: leaving.filter(node => node.isUnguarded).map(node => node.nodeId),
     };
   });

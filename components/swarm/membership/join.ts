@@ -7,7 +7,7 @@ import type { SwarmContext } from "../commands/context";
 import { relayWarnings, resultOf } from "../commands/result";
 import { input, type Inputs, type ServerFiles } from "../commands/script";
 import type { DockerApi } from "../docker-api/docker-api";
-import { rejoinTriggers } from "../released-states";
+import { rejoinTriggers } from "../legacy";
 import { engineAddresses, tunnelAddress } from "./addresses";
 import { type Survey, workingManagers } from "./ask-managers";
 import type { Bootstrap, JoinTokens } from "./bootstrap";

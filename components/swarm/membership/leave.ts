@@ -47,7 +47,7 @@ export function leave(
     },
     {
       deletedWith,
-      // A leave Command created by an older version of this package does not check for data loss. The `record-data`
+      // LEGACY: the leave Command of an earlier version does not check for data loss. The `record-data`
       // Command does that check instead, so it must run before the old leave Command is replaced in the state.
       dependsOn: context.last.then<pulumi.Resource[]>(last =>
         last.isUnguarded(node.name) ? [dataLabelsCommand] : [],

@@ -6,7 +6,7 @@ import type { NodeOutput, Role } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
 import { stdoutOf } from "../commands/result";
 import { BOUNDS, input, type Inputs, type RosterEntry, type SwarmWide } from "../commands/script";
-import { reusableLegacyStdin } from "../released-states";
+import { reusableLegacyStdin } from "../legacy";
 import type { SwarmSettings } from "../resolve";
 import { engineAddresses } from "./addresses";
 import type { Joined, Member } from "./join";
@@ -112,8 +112,9 @@ function reconcilePool(
 }
 
 /**
- * Returns the IP address that a node's engine advertises, which a later edit of the program does not change. Up to version
- * 0.12.0, join.sh has not reported that address. A droplet's address needs no check then, because DigitalOcean has given it.
+ * Returns the IP address that a node's engine advertises, which a later edit of the program does not change.
+ * LEGACY: up to version 0.12.0, join.sh has not reported that address. A droplet's address needs no check then, because
+ * DigitalOcean has given it.
  */
 function advertisedAddress(
   { args, settings }: SwarmContext,

@@ -59,7 +59,7 @@ export function roleWarnings(pools: readonly ReconciledPool[]): string[] {
   });
 }
 
-/** Returns the report in the output of `reconcile-pool.py`. The scripts of earlier versions printed no report. */
+/** Returns the report in the output of `reconcile-pool.py`. LEGACY: earlier versions printed no report. */
 function reportedRoles(stdout = ""): Roles | undefined {
   const report = stdout.match(/\{"roles".*\}$/gm)?.at(-1);
   return report === undefined ? undefined : (JSON.parse(report) as { roles: Roles }).roles;

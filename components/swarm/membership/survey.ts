@@ -7,7 +7,7 @@ import { known } from "../../common/run";
 import type { SwarmNode } from "../../nodes/node";
 import { surroundings } from "../../surroundings/surroundings";
 import type { SwarmContext } from "../commands/context";
-import { rejoinTriggerOf } from "../released-states";
+import { rejoinTriggerOf } from "../resolve";
 import { type Failure, listFailures, type Survey, surveySwarm } from "./ask-managers";
 import { demoteDeadPredecessors, repairEngines } from "./before-join";
 import type { Bootstrap } from "./bootstrap";

@@ -6,7 +6,7 @@ import { lastSwarm } from "../../last-state/swarm";
 import type { SwarmNode } from "../../nodes/node";
 import type { CopyOf } from "../commands/context";
 import { COPY as REMOTE_ARCHIVE_PATH, VERSION_FOLDER } from "../commands/script-archive";
-import { rejoinTriggerOf } from "../released-states";
+import { rejoinTriggerOf } from "../resolve";
 import type { ResolvedSwarmArgs } from "../resolved";
 import { type PlannedSetting, planSetting } from "./node-settings";
 import { saveSoftwareChange, type SoftwareChange } from "./software";

@@ -7,7 +7,7 @@ import type { LastSwarm } from "../../last-state/swarm";
 import type { Daemon } from "../../nodes/daemon";
 import { saveSettings } from "../commands/context";
 import type { Inputs } from "../commands/script";
-import { gotDaemonSettingsAtBoot } from "../released-states";
+import { gotDaemonSettingsAtBoot } from "../legacy";
 import type { ResolvedSwarmArgs, RolloutSettings } from "../resolved";
 
 /** The desired software of running hosts, in the format that the `update-host` script expects. */

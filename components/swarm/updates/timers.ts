@@ -139,7 +139,7 @@ function imageCleanupSettings({ imageCleanup, ssh }: ResolvedSwarmArgs): NodeSet
       stdin: () => input({ IMAGE_DAYS: days } satisfies Inputs["image-cleanup"]),
       version: String(days),
       initial: join => String(join ? (join.imageDays ?? 0) : days),
-      // Behind a bastion, the Command would fail on a node that is down. Merely upgrading this package must not cause that.
+      // LEGACY: behind a bastion, the Command would fail on a node that is down. An upgrade alone must not cause that.
       exemption: join =>
         ssh.proxy && isDefault && join?.imageDays === undefined
           ? "was created by an older version of this package, and keeps all images until you set `imageCleanup.days`"

@@ -90,7 +90,7 @@ test.each(REPAIR_CASES)("$title", async ({ name, role, engine, decision, obstacl
 
   const time = Math.floor(Date.now() / 1000) + (obstacle === "the node's clock is wrong" ? 86_400 : 0);
   const survey = { nodes: members, paths: [], tokens: { worker: "", manager: "" }, unlockKey: "", time };
-  const address = members.find(listed => listed.name === name)?.address || "10.110.0.99:2377";
+  const address = role === "manager" ? "10.110.0.12:2377" : "10.110.0.99:2377";
   const { code, stderr } = await repair(host, {
     ...repairFacts(survey, { name, hostname: name, address }, 3),
     WORKING_MANAGERS:

@@ -49,7 +49,7 @@ def is_being_recovered(who: str, request: Request, is_running: bool) -> bool:
     if not (is_running and request.was_deployed):
         # Either the swarm or Pulumi's state is new.
         return True
-    # Versions up to 0.12.0 record no generation. A recovery deploys the same file again.
+    # LEGACY: versions up to 0.12.0 record no generation. A recovery deploys the same file again.
     return len(request.shown) == 2 and request.shown[0] == request.shown[1]
 
 

@@ -34,7 +34,7 @@ def is_application_in_release(spec: ServiceSpec, service: ServiceRecord) -> bool
     """Returns whether a stored release shows that a service is an application."""
     if service.is_application is not None:
         return service.is_application
-    # Versions up to 0.11.0 recorded only the role, which says nothing about files that are not data.
+    # LEGACY: versions up to 0.11.0 recorded only the role, which says nothing about files that are not data.
     # They counted no global service's files as data.
     had_data = bool(spec.data) and not spec.mode.is_global
     return Role[service.role] is Role.APPLICATION and (had_data or spec.is_routed)

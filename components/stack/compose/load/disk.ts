@@ -5,6 +5,7 @@ import { homedir } from "node:os";
 import * as path from "node:path";
 
 import { recordFile } from "../../../common/run-record";
+import { decodeText, encodingOf } from "../../../common/text";
 import { hasErrorMarker } from "../error-markers";
 import type { ErrorCollector } from "../errors";
 import { Budget, KIB, MAX_FILE_BYTES } from "../limits";
@@ -14,7 +15,6 @@ import { lenientEntries } from "./env-lines";
 import { expandJsonLines } from "./lines-by-name";
 import { StoredFiles } from "./stored-files";
 import { HIDDEN, type LookUp, type Variables } from "./variables";
-import { decodeText, encodingOf } from "../../../common/text";
 
 /** Resolves a path that is relative to `folder`, absolute, or starts with `~`. */
 export function within(folder: string, file: string): string {

@@ -1,8 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 
 /**
- * How the type path in each resource's URN ended in version 0.1.0. Each resource has since moved into a child component,
- * which changed its URN.
+ * LEGACY: how the type path in each resource's URN ended in version 0.1.0. Each resource has since moved into a child
+ * component, which changed its URN.
  */
 const FORMER_TYPES = {
   reservedIp: "ControlEndpoint$digitalocean:index/reservedIp:ReservedIp",
@@ -11,7 +11,7 @@ const FORMER_TYPES = {
 } as const;
 
 /** Returns the URN that a resource had in version 0.1.0, for use in the resource's `aliases`. */
-export function formerly(
+export function legacyUrn(
   kind: keyof typeof FORMER_TYPES,
   name: string,
   parent: pulumi.Resource,

@@ -1,6 +1,6 @@
 /**
- * Supports clusters that versions 0.1.0 and 0.2.0 have created. Their Pulumi states have a partly different format, and
- * upgrading the package must not change those clusters. tests/upgrade contains states of both versions.
+ * LEGACY: keeps the triggers and inputs that versions 0.1.0 and 0.2.0 have given to their Commands, because upgrading the
+ * package must not change those clusters. tests/upgrade contains states of both versions.
  */
 import { isDeepStrictEqual } from "node:util";
 
@@ -10,14 +10,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { LastSwarm } from "../last-state/swarm";
 import type { SwarmContext } from "./commands/context";
 import type { Inputs } from "./commands/script";
-
-/** Returns the value whose change repeats every host's join. */
-export const rejoinTriggerOf = ({ generation, reconcile }: Rejoin): string => `${generation} ${reconcile}`;
-
-interface Rejoin {
-  readonly generation: number;
-  readonly reconcile: string;
-}
+import { rejoinTriggerOf, type SwarmSettings } from "./resolve";
 
 /**
  * Returns the trigger that makes every host join again when `generation` or `reconcile` changes. Join Commands created by
@@ -25,12 +18,13 @@ interface Rejoin {
  * package makes no host join again.
  */
 export function rejoinTriggers(
-  { generation, reconcile }: Rejoin,
+  settings: SwarmSettings,
   bootstrapped: pulumi.Output<{ readonly hasTokens: boolean }>,
 ): pulumi.Output<string[]> {
+  const { generation, reconcile } = settings;
   // `hasTokens` is false only for a swarm that an older version initialised.
   return bootstrapped.apply(({ hasTokens }) =>
-    hasTokens || generation > 0 || reconcile !== "" ? [rejoinTriggerOf({ generation, reconcile })] : [],
+    hasTokens || generation > 0 || reconcile !== "" ? [rejoinTriggerOf(settings)] : [],
   );
 }
 

@@ -1,5 +1,5 @@
 import type { Inputs } from "../../../components/swarm/commands/script";
-import { reusableLegacyStdin } from "../../../components/swarm/released-states";
+import { reusableLegacyStdin } from "../../../components/swarm/legacy";
 import { keptStates } from "../../upgrade/kept-state";
 
 const { resources } = new Map(keptStates()).get("0.2.0-default")?.state.deployment as {
