@@ -121,7 +121,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     name: string,
     clusterArgs: Lenient<SwarmClusterArgs>,
     opts?: pulumi.ComponentResourceOptions,
-    /** @internal Pulumi derives the plugin's schema from the parameter `args`, whose type must be an interface. */
+    /** Not for users: Pulumi derives the plugin's schema from the parameter `args`, whose type must be an interface. */
     args: SwarmClusterArgs = clusterArgs as SwarmClusterArgs,
   ) {
     const settings = resolve(name, args);
