@@ -100,7 +100,7 @@ export function checkOut(version: string, dir: string): void {
 }
 
 /**
- * Puts the program of a released version, or of any commit, into a directory. It runs with the current packages; `zod` is installed only for it.
+ * Puts the program of a released version, or of any commit, into a directory. It runs with the current packages.
  *
  * @param dir - The directory to create.
  * @returns The program's entry file.
