@@ -1,9 +1,12 @@
-import { Header } from "tar/header";
+import type * as Tar from "tar/header";
 
 export const BLOCK_BYTES = 512;
 
 /** Parses a block of a tar archive. Returns `undefined` if the block is neither a header nor the archive's end. */
-export function parseHeader(block: Buffer): Header | undefined {
+export function parseHeader(block: Buffer): Tar.Header | undefined {
+  // Only an import and an export need this library, so the other `volumes` commands do not load it.
+  // eslint-disable-next-line @typescript-eslint/no-require-imports
+  const { Header } = require("tar/header") as typeof Tar;
   try {
     const header = new Header(block);
     return header.cksumValid || block.subarray(0, BLOCK_BYTES).every(byte => byte === 0) ? header : undefined;
