@@ -87,7 +87,7 @@ export async function lastCertificate(ingress: string): Promise<Partial<LastCert
   return (await lastStateOf("ingress", ingress)).byName<LastCertificate>("Certificate").get(ingress);
 }
 
-/** Returns the IP of the ingress's load balancer if an earlier version created the balancer without the PROXY protocol. */
+/** LEGACY: returns the IP of the ingress's load balancer if an earlier version created it without the PROXY protocol. */
 export async function balancerWithoutProxyProtocol(ingress: string): Promise<string | undefined> {
   const balancers = (await lastStateOf("ingress", ingress)).byName<{
     ip: string;

@@ -35,7 +35,7 @@ export interface Route {
   readonly service: string;
   /**
    * The values that the response header `X-Route-Id` may have; each identifies a service that may respond at this URL.
-   * Empty for a service that an earlier version of this package deployed.
+   * LEGACY: empty for a service that an earlier version of this package deployed.
    */
   readonly ids: readonly string[];
   /** Whether the service's label allows a 5xx status at this URL. */

@@ -38,7 +38,7 @@ class WritingJob:
 
 @dataclass(frozen=True)
 class BackupPlan:
-    """Nodes with an earlier version of the scripts read this too, so `Target` must not get more fields."""
+    """LEGACY: nodes with an earlier version's scripts read this too, so `Target` must not get more fields."""
 
     time: float = 0
     targets: Sequence[Target] = ()

@@ -198,7 +198,7 @@ def parse_snapshot(entry: Json) -> Snapshot:
         tag.removeprefix(INCOMPLETE_JOB) for tag in tags if tag.startswith(INCOMPLETE_JOB)
     )
     if INCOMPLETE in tags and not incomplete_jobs:
-        # Version 0.7.0 did not name the job.
+        # LEGACY: version 0.7.0 did not name the job.
         incomplete_jobs = (UNKNOWN_JOB,)
 
     return Snapshot(

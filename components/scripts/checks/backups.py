@@ -109,7 +109,7 @@ def volume_backups(swarm: Swarm, may_cache: bool = False) -> list[BackupState]:
             "failed" if error else "overdue" if since in overdue else "good" if last_good_time else "pending"
         )
         if last_good_time and not error and "warning" not in result:
-            # Version 0.6.0 has recorded a time before the backup's, with which `--at` would miss it.
+            # LEGACY: version 0.6.0 has recorded a time before the backup's, with which `--at` would miss it.
             last_good_time = result["time"]
         last, warning = iso_time(last_good_time), result.get("warning", "")
         states.append(
@@ -129,7 +129,7 @@ def public_error_in(result: Json) -> str:
     """Returns the error of a backup's result without the output of programs, which may contain file names."""
     error: str = result.get("error", "")
     public_error: str = result.get("public_error", "")
-    # Versions up to 0.11.0 store only the whole error, and keep the `public_error` of an earlier result.
+    # LEGACY: versions up to 0.11.0 store only the whole error, and keep an earlier result's `public_error`.
     if public_error and error.startswith(public_error):
         return public_error
     return re.sub(r"(exited with -?\d+|local copy failed): .*", r"\1", error, flags=re.DOTALL)
