@@ -5,6 +5,7 @@ import * as path from "node:path";
 import { parseDocument } from "yaml";
 
 import { stackFiles } from "../../components/common/pulumi-stacks";
+import { readText } from "../../components/common/text";
 import { PrivateFolder } from "../../components/ssh/private-folder";
 import { getOwnProperty, treeOf } from "../../components/stack/compose/tree";
 import { report } from "../common/print";
@@ -44,7 +45,7 @@ export class ConfigFile {
     private readonly stack: string,
     public readonly file: string,
   ) {
-    this.text = readFileSync(file, "utf8");
+    this.text = readText(file);
   }
 
   /** Opens the configuration file of the named Pulumi stack, or else of the selected stack. */
@@ -110,7 +111,7 @@ export class ConfigFile {
    * was read.
    */
   private replace(text: string): void {
-    if (readFileSync(this.file, "utf8") !== this.text)
+    if (readText(this.file) !== this.text)
       throw new CommandFailed(
         `${path.basename(this.file)} changed while this command was running, so nothing was written. Run this command again`,
       );
