@@ -57,7 +57,7 @@ function isReverted(hazard: Hazard, { file, contents }: Compose, history: StackH
   if (!previous) return false;
   if (previous.hazards) return previous.hazards.includes(idOf(hazard));
 
-  // That release has recorded no hazards, but the same services have the same hazards.
+  // LEGACY: that release has recorded no hazards, but the same services have the same hazards.
   return changedKeys(previous.services, snapshotOf({ compose: file, contents }).services).length === 0;
 }
 
@@ -80,7 +80,7 @@ function alreadyRuns(hazard: Hazard, compose: Compose, history: StackHistory): b
   return before.hazards?.includes(idOf(hazard)) ?? ranUnrecorded(hazard, compose, before, history);
 }
 
-/** Returns whether a hazard was in the deployment `before`, whose version of this package recorded no hazards. */
+/** LEGACY: returns whether a hazard was in the deployment `before`, whose version of this package recorded no hazards. */
 function ranUnrecorded(
   { service, wasIn = () => true }: Hazard,
   { file, contents }: Compose,

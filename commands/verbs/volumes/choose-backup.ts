@@ -16,7 +16,7 @@ const DAY_MS = 86_400_000;
 const DUMP_RECIPE = 'see "A large database" in docs/backups.md';
 
 export interface RestoreOptions {
-  /** The latest time of the backup, as `parseTime` returns it. */
+  /** The latest time of the backup, as `parseAt` returns it. */
   readonly at?: string;
   /** The name of a new volume or path to restore into. */
   readonly as?: string;
