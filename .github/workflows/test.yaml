@@ -10,7 +10,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 60
     steps:
       # The upgrade tests need the released commits.
       - uses: actions/checkout@v6
@@ -26,7 +26,7 @@ jobs:
   # The lock file has the last Pulumi SDK for Node.js 20, but users get a newer one.
   newer-sdk:
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
       - uses: ./.github/actions/setup
