@@ -133,7 +133,7 @@ function behindBalancer(
     flags: [
       ...entryPointFlags("http", BEHIND_BALANCER, timeoutSeconds),
       `--entryPoints.http.proxyProtocol.trustedIPs=${trusted}`,
-      // Also trust the load balancer's `X-Forwarded-For` header. A load balancer created by an older version of this
+      // Also trust the load balancer's `X-Forwarded-For` header. LEGACY: a load balancer created by an older version of this
       // package sends that header until it is switched to the PROXY protocol.
       `--entryPoints.http.forwardedHeaders.trustedIPs=${trusted}`,
       `--entryPoints.http.transport.lifeCycle.requestAcceptGraceTimeout=${DRAIN_SECONDS}s`,

@@ -21,7 +21,7 @@ export interface Backup {
   readonly repository: string;
   /** The folder of this copy's first repository. A damaged repository is followed by another. @default `repository` */
   readonly copy?: string;
-  /** Whether a version up to 0.12.0 has uploaded the backup, but has not marked it as good. */
+  /** LEGACY: whether a version up to 0.12.0 has uploaded the backup, but has not marked it as good. */
   readonly isUnverified?: boolean;
   /** Whether the job that writes the data had failed, or was still running. */
   readonly isIncomplete?: boolean;

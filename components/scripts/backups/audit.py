@@ -95,7 +95,7 @@ def can_be_listed(settings: Settings, bucket: Bucket, key: str, result: Json) ->
     result: the content of the data's results/KEY.json.
     """
     location = result.get("location", {})
-    # Versions up to 0.12.0 record no location, and keep that of an earlier result.
+    # LEGACY: versions up to 0.12.0 record no location, and keep that of an earlier result.
     if location.get("time", 0) < result["good"] or not {"folder", "config", "snapshot"} <= set(location):
         folder = f"data/{current_key(key, bucket.repositories())}"
         has_snapshot = bool(bucket.objects(f"{folder}/snapshots"))

@@ -183,6 +183,7 @@ def readable_snapshots(repository: Repository) -> list[Snapshot]:
 def is_unverified(snapshot: Snapshot) -> bool:
     """Returns whether a version up to 0.12.0 has uploaded the snapshot, but has not judged it. The snapshot
     is intact if only the check of other backups had failed. But a service may have written meanwhile."""
+    # LEGACY: later versions tag each snapshot when they upload it.
     return bool(snapshot.owner) and not (snapshot.is_listed or snapshot.is_unfinished)
 
 

@@ -138,7 +138,7 @@ def public_error_in(result: Json) -> str:
 def shrinkage_in(result: Json) -> Optional[tuple[str, str]]:
     """Returns the problem and its fix if the data has lost most of its size before its last good backup."""
     shrinkage = result.get("shrinkage", {})
-    # Versions up to 0.12.0 keep the `shrinkage` of an earlier result.
+    # LEGACY: versions up to 0.12.0 keep the `shrinkage` of an earlier result.
     is_current = shrinkage and shrinkage.get("time", 0) >= result.get("good", 0)
     return (shrinkage.get("what", ""), shrinkage.get("fix", "")) if is_current else None
 

@@ -26,7 +26,7 @@ class Snapshot:
     is_spare: bool = False
     # Whether restic read paused data in place. If the snapshot is good, those files did not change meanwhile.
     is_in_place: bool = False
-    # Whether its backup was cut short before it judged the snapshot. Always false up to version 0.12.0.
+    # Whether its backup was cut short before it judged the snapshot. LEGACY: false up to version 0.12.0.
     is_unfinished: bool = False
 
     @property

@@ -31,7 +31,7 @@ async function check(options: MockOptions, ...statuses: urlCheck.UrlStatus[]) {
   for (const status of statuses) checkUrl.mockResolvedValueOnce(status);
 
   const context = { name: "shop", connection: pulumi.output({ host: "manager" }) } as StackContext;
-  const services = [{ name: "web", replicas: 1, urls: [URL], ports: [] }];
+  const services = [{ name: "web", image: "web:1", replicas: 1, urls: [URL], ports: [] }];
   await checkUrls(context, { services, stdout: "", isNew: false });
   return { warnings, retries: moduleRuns.length, form: checkUrl.mock.lastCall?.[0].hasBalancer };
 }

@@ -103,7 +103,7 @@ test.each([
   [undefined, "--at 2026-12-02T00:00:00Z"],
   ["2026-12-02", "--at 2026-12-02T00:00:00Z"],
 ])("an unverified backup stops a restore with --at %s, and only its exact time selects it", (at, advice) => {
-  expect(() => choose({ isUnverified: true }, { at: at && parseTime(at), yes: true })).toThrow(advice);
+  expect(() => choose({ isUnverified: true }, { at: at && parseAt(at), yes: true })).toThrow(advice);
   expect(choose({ isUnverified: true }, { at: "2026-12-02T00:00:00Z" })).toBe("second");
 });
 
@@ -117,7 +117,7 @@ test.each([
   ["2026-12-03T00:00:00Z", "2026-12-02T00:00:00Z", false],
 ])("with unreadable backups up to %s, a restore with --at %s stops: %s", (latest, at, stops) => {
   const gaps = [{ name: "rows", copy: "here", earliest: "1970", latest, message: "it cannot be read" }];
-  const chooseNow = () => chooseBackup({ ...daily({}, {}), gaps }, "rows", { at: at && parseTime(at) });
+  const chooseNow = () => chooseBackup({ ...daily({}, {}), gaps }, "rows", { at: at && parseAt(at) });
   if (stops) expect(chooseNow).toThrow(/it cannot be read\n.*--at 2026-12-0.T00:00:00Z/);
   else expect(chooseNow().time).toBe("2026-12-02T00:00:00Z");
 });
