@@ -1,4 +1,4 @@
-/** `npm run build` compiles the component into `dist/`. The scripts for the nodes are copied beside the code that reads them. */
+/** `npm run build` compiles the component into `dist/`. The scripts for the nodes keep their paths there. */
 import "../commands/common/broken-pipe";
 
 import { cpSync, readdirSync, rmSync, writeFileSync } from "node:fs";
@@ -6,6 +6,7 @@ import * as path from "node:path";
 
 import execa from "execa";
 
+import { SCRIPTS } from "../components/common/scripts-folder";
 import { compressedArchive, PREPACKED } from "../components/swarm/commands/script-archive";
 
 const ROOT = path.resolve(__dirname, "..");
@@ -19,13 +20,14 @@ for (const flags of ["--emitDeclarationOnly", "--removeComments --declaration fa
     [require.resolve("typescript/bin/tsc"), "--project", "tools/tsconfig.build.json", ...flags.split(" ")],
     { cwd: ROOT, stdio: "inherit" },
   );
-for (const source of ["components", "commands"])
-  for (const folder of readdirSync(path.join(ROOT, source), { recursive: true, encoding: "utf8" }))
-    if (path.basename(folder) === "scripts")
-      cpSync(path.join(ROOT, source, folder), path.join(DIST, source, folder), {
-        recursive: true,
-        // Python leaves __pycache__ behind when its files are tested. The README is for contributors.
-        filter: file => !["__pycache__", "README.md"].includes(path.basename(file)),
-      });
+const commandScripts = readdirSync(path.join(ROOT, "commands"), { recursive: true, encoding: "utf8" })
+  .filter(folder => path.basename(folder) === "scripts")
+  .map(folder => path.join(ROOT, "commands", folder));
+for (const folder of [SCRIPTS, ...commandScripts])
+  cpSync(folder, path.join(DIST, path.relative(ROOT, folder)), {
+    recursive: true,
+    // Python leaves __pycache__ behind when its files are tested.
+    filter: file => path.basename(file) !== "__pycache__",
+  });
 // Packing the scripts would otherwise delay each run of the program.
 writeFileSync(path.join(DIST, path.relative(ROOT, PREPACKED)), compressedArchive());

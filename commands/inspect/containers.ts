@@ -1,4 +1,4 @@
-/** Adds what only the other nodes know of their containers to a manager's view: see components/scripts/cli/containers.py. */
+/** Adds what only the other nodes know of their containers to a manager's view: see nodes-program/src/cli/containers.py. */
 import { eachOf } from "../common/process";
 import { Manager } from "../remote/manager";
 import type { Request } from "../remote/requests";

@@ -1,4 +1,4 @@
-/** The data and services of a swarm, as reported by components/scripts/volumes on a manager. */
+/** The data and services of a swarm, as reported by nodes-program/src/volumes on a manager. */
 import type { Problem } from "../../components/common/problem";
 
 /** A volume or a path on one node. */
@@ -85,7 +85,7 @@ export interface AnonymousVolume {
   readonly isCurrent: boolean;
 }
 
-/** The findings of components/scripts/cli/written_files.py. */
+/** The findings of nodes-program/src/cli/written_files.py. */
 export interface WrittenFiles {
   readonly files: FilesView;
   readonly anonymous: { readonly volumes: readonly AnonymousVolume[]; readonly problems: readonly Problem[] };

@@ -13,9 +13,9 @@ import { parseTaskSockets, type TaskView } from "./listeners";
 import { parseUsage, type Usage } from "./usage";
 
 const SCRIPT = [
-  "../../components/scripts/shared/whole.sh",
-  "../../components/scripts/shared/disk-problems.sh",
-  "../../components/scripts/shared/engine.sh",
+  "../../nodes-program/src/shared/whole.sh",
+  "../../nodes-program/src/shared/disk-problems.sh",
+  "../../nodes-program/src/shared/engine.sh",
   "../remote/scripts/inventory.sh",
   "scripts/engine.sh",
   "scripts/inspect.sh",
@@ -37,7 +37,7 @@ export interface EngineUnit {
   readonly stack: string;
 }
 
-/** A problem that components/scripts/shared/disk-problems.sh has found. */
+/** A problem that nodes-program/src/shared/disk-problems.sh has found. */
 export interface HostProblem extends Problem {
   /** The first word of the problem's key, such as `space`, `inodes` or `mount`. */
   readonly kind?: string;

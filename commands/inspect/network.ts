@@ -10,7 +10,7 @@ import { faultOf, runsAsManager, viewOf, workingManagers } from "./membership";
 import { type Inspected, inspected, type SwarmView } from "./swarm";
 
 /** Prints each of its arguments that the host reaches. */
-const SCRIPT = `${readFileSync(path.join(__dirname, "../../components/scripts/shared/reach.sh"), "utf8")}
+const SCRIPT = `${readFileSync(path.join(__dirname, "../../nodes-program/src/shared/reach.sh"), "utf8")}
 for address; do { reaches "$address" </dev/null && echo "$address"; } & done
 wait
 `;

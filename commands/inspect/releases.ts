@@ -1,4 +1,4 @@
-/** The releases that the swarm has recorded: see components/scripts/release/record.py. */
+/** The releases that the swarm has recorded: see nodes-program/src/release/record.py. */
 import { printable } from "../../components/common/advice";
 import { describeHold, hasHold, ROLE_LABEL, type Rollback } from "../../components/common/rollback";
 import { table } from "../common/table";

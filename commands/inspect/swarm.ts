@@ -1,4 +1,4 @@
-/** Asks a manager for the state of the swarm and the results of its checks: see components/scripts/cli/status.py. */
+/** Asks a manager for the state of the swarm and the results of its checks: see nodes-program/src/cli/status.py. */
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type { Problem } from "../../components/common/problem";
@@ -38,7 +38,7 @@ export interface Raft {
 
 /** A problem that the manager has found. */
 export interface SwarmProblem extends Problem {
-  /** The check that has failed: a value of `Rule` in components/scripts/checks/violation.py. */
+  /** The check that has failed: a value of `Rule` in nodes-program/src/checks/violation.py. */
   readonly rule?: string;
   /** The IDs of the containers that have failed. */
   readonly containers?: readonly string[];

@@ -1,4 +1,4 @@
-/** Reads the logs that the nodes have kept, and says how far back they reach: see components/scripts/logs. */
+/** Reads the logs that the nodes have kept, and says how far back they reach: see nodes-program/src/logs. */
 import { CommandFailed, eachOf, messageOf } from "../common/process";
 import type { ServiceList } from "../inspect/swarm";
 import { Manager } from "../remote/manager";

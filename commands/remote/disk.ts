@@ -20,7 +20,7 @@ const MEASURE_SECONDS = 120;
 /** Thrown if files changed while tar read them. The archive is complete, but may be inconsistent. */
 export class FilesChanged extends CommandFailed {}
 
-/** The state of a volume or path on a host, in the format that components/scripts/volumes/disks.py expects. */
+/** The state of a volume or path on a host, in the format that nodes-program/src/volumes/disks.py expects. */
 export interface OnDisk {
   readonly content: string;
   readonly size?: number;

@@ -1,4 +1,4 @@
-/** Runs components/scripts/cli on a manager, and exchanges JSON lines with it over SSH. */
+/** Runs nodes-program/src/cli on a manager, and exchanges JSON lines with it over SSH. */
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { createInterface } from "node:readline";
 

@@ -98,7 +98,7 @@ export type Request =
   | { readonly action: "check-tasks" | "check-files"; readonly reports: Readonly<Record<string, string>> }
   | { readonly action: "forget"; readonly name: string; readonly hostname: string };
 
-/** The module below components/scripts, and the function in it. */
+/** The module below nodes-program/src, and the function in it. */
 export const HANDLERS: Readonly<Record<Request["action"], readonly [string, string]>> = {
   services: ["cli.services", "services"],
   jobs: ["cli.jobs", "jobs"],

@@ -18,7 +18,7 @@ import type { Ssh } from "../remote/ssh";
 
 const SLOW_MS = 10_000;
 
-/** What follows the old lines of the tasks: see components/scripts/cli/logs.py. */
+/** What follows the old lines of the tasks: see nodes-program/src/cli/logs.py. */
 interface Summary {
   readonly warnings: readonly string[];
   /** The nodes that have tasks, and are down. */

@@ -1,4 +1,4 @@
-/** `restart`: replaces the tasks of a service. See components/scripts/cli/restart.py. */
+/** `restart`: replaces the tasks of a service. See nodes-program/src/cli/restart.py. */
 import { httpRanges } from "../../components/network/ports";
 import { EXIT_PROBLEM, print, report } from "../common/print";
 import { findService } from "../inspect/services";

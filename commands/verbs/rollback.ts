@@ -1,4 +1,4 @@
-/** `rollback`: returns a stack to an earlier release. See components/scripts/cli/rollback.py. */
+/** `rollback`: returns a stack to an earlier release. See nodes-program/src/cli/rollback.py. */
 import { currentUser } from "../../components/common/git";
 import { hasHold, ROLE_LABEL, type Rollback } from "../../components/common/rollback";
 import { EXIT_PROBLEM, print, report } from "../common/print";

@@ -1,4 +1,4 @@
-/** `run`: runs a job or a one-off now. See components/scripts/cli/run.py. */
+/** `run`: runs a job or a one-off now. See nodes-program/src/cli/run.py. */
 import { report } from "../common/print";
 import { findService, withServices } from "../inspect/services";
 import type { Source } from "../pulumi/cli";

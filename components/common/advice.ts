@@ -6,7 +6,7 @@ export const ALLOW_ACCESS =
 
 /**
  * Returns the end of a command that saves its output. A plain redirection would empty the file of an earlier attempt, even if
- * the command then fails. scripts/shared/words.py has the same function.
+ * the command then fails. nodes-program/src/shared/words.py has the same function.
  */
 export const toFile = (name: string): string => `>${name}.part && mv ${name}.part ${name}`;
 
@@ -23,7 +23,7 @@ const PULUMI_VERBS = [
   "state (?:delete|unprotect)",
 ].join("|");
 
-/** Matches a command up to the place for `--stack`. scripts/shared/progress.py has the same pattern. */
+/** Matches a command up to the place for `--stack`. nodes-program/src/shared/progress.py has the same pattern. */
 const COMMAND = new RegExp(
   "(?:^|(?<=[`'])|(?<=[ :|&] ))" +
     `(?:digitalocean-swarm(?= (?!init)[a-z])|pulumi (?:${PULUMI_VERBS})(?![\\w-]))` +

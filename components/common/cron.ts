@@ -1,4 +1,4 @@
-/** Reads the cron expressions of jobs and backups. scripts/model/cron.py computes a job's due times from the numeric form. */
+/** Reads the cron expressions of jobs and backups. nodes-program/src/model/cron.py computes a job's due times from the numeric form. */
 
 /** As in crontab(5). Its week begins on Sunday, while systemd's `weekly` means Monday. */
 const MACROS: Readonly<Record<string, string>> = {

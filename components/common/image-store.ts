@@ -1,4 +1,4 @@
-/** The names of the cluster's image store. scripts/images/__init__.py has the same. */
+/** The names of the cluster's image store. nodes-program/src/images/__init__.py has the same. */
 
 export const STORE_PORT = 7948;
 /** The value of `build.repository` that selects the store. */

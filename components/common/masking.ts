@@ -6,7 +6,7 @@
  * The CLI loads this file too, so it imports no library.
  */
 
-/** A control character that terminals ignore. scripts/shared/progress.py uses the same character. */
+/** A control character that terminals ignore. nodes-program/src/shared/progress.py uses the same character. */
 export const SEPARATOR = "\u001f";
 
 /**

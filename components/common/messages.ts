@@ -1,6 +1,6 @@
 /**
  * The format in which scripts and the program report to `deploy`. The CLI loads this file too, so it imports no library.
- * scripts/deploy/messages.py writes the same format.
+ * nodes-program/src/deploy/messages.py writes the same format.
  *
  * A message begins with the line `SOURCE: KIND: TEXT`. Progress has no kind. The program leaves out the source if the
  * message's resource is the source. Further lines of a message are indented, except those of an error, which ends a script.

@@ -1,4 +1,4 @@
-/** Describes a rollback, for the preview and the commands. See scripts/release/record.py. */
+/** Describes a rollback, for the preview and the commands. See nodes-program/src/release/record.py. */
 
 /** What a record says about a rollback. */
 export interface Rollback {

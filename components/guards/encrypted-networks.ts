@@ -18,7 +18,7 @@ interface EngineNetwork {
 }
 
 /**
- * Refuses to turn `swarm.encryptedOverlays` off while the swarm has an encrypted network. scripts/record-tunnel.py
+ * Refuses to turn `swarm.encryptedOverlays` off while the swarm has an encrypted network. nodes-program/src/record-tunnel.py
  * repeats the check, but only after the firewall has closed the tunnel's port.
  */
 export async function refuseToCutEncryptedNetworks(

@@ -3,7 +3,7 @@ import { hadImageStore, stacksOnImageStore } from "../last-state/image-store";
 import type { Wanted } from "./wanted";
 
 /**
- * Refuses to turn off the image store while a stack still uses its images. scripts/image-store.sh repeats
+ * Refuses to turn off the image store while a stack still uses its images. nodes-program/src/image-store.sh repeats
  * the check for other projects' stacks, but only after the firewall has closed the store's port.
  */
 export async function refuseToDropImages(name: string, { errorPrefix, swarm }: Wanted): Promise<void> {

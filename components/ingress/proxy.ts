@@ -62,7 +62,7 @@ export function proxyFile(settings: ProxySettings): string {
   const { form, images } = settings;
   const { image, flags, ports, labels, graceSeconds } = traefikSettings(settings);
   const authority = "node" in form && form.serverCertificate;
-  // The first manager's timer reads this label, and has the default: see scripts/certificates.
+  // The first manager's timer reads this label, and has the default: see nodes-program/src/certificates.
   const retryLabel = "node" in form && form.retrySeconds && { [RETRY_LABEL]: String(form.retrySeconds) };
   const constraint =
     "node" in form ? `node.labels.digitalocean-swarm.node == ${form.node}` : "node.role == manager";

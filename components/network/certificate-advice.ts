@@ -1,4 +1,4 @@
-/** Says what to do about a certificate, for each form of the ingress. scripts/checks/urls.py gives the same advice. */
+/** Says what to do about a certificate, for each form of the ingress. nodes-program/src/checks/urls.py gives the same advice. */
 
 const ADVICE = {
   missing: {

@@ -1,5 +1,5 @@
 /**
- * The network name and service labels shared by the ingress, the stacks and `status`. scripts/model/traefik.py
+ * The network name and service labels shared by the ingress, the stacks and `status`. nodes-program/src/model/traefik.py
  * defines the same constants.
  */
 

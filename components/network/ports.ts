@@ -32,7 +32,7 @@ export interface OpenPortsOutput {
 export const DOCKER_API_PORT = 2376;
 /** The port for node discovery (gossip), TCP and UDP. Docker does not allow changing it. */
 export const GOSSIP_PORT = 7946;
-/** scripts/checks/hosts.py has the same number. */
+/** nodes-program/src/checks/hosts.py has the same number. */
 export const REPORT_PORT = 7947;
 /** The scripts define this port once in each of their languages, and tests/scripts/tunnel.test.ts compares the numbers. */
 export const TUNNEL_PORT = 7949;

@@ -1,4 +1,4 @@
-/** Defines a working URL for `status`, as scripts/checks/visit.py does for releases and alerts. tests/url-cases.json has the cases of both. */
+/** Defines a working URL for `status`, as nodes-program/src/checks/visit.py does for releases and alerts. tests/url-cases.json has the cases of both. */
 import type { ClientRequest, IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders } from "node:http";
 
 const REDIRECT_STATUSES = [301, 302, 303, 307, 308];

@@ -4,6 +4,7 @@ import * as path from "node:path";
 import type * as pulumi from "@pulumi/pulumi";
 import { gzipSync, strToU8 } from "fflate";
 
+import { SCRIPTS } from "../common/scripts-folder";
 import type { SwarmPorts } from "../network/ports";
 import type { SecurityUpdates } from "./args";
 import { cloudConfig, type Extra, mergeCloudConfigs } from "./cloud-init";
@@ -51,11 +52,11 @@ export interface UserData extends Omit<pulumi.Unwrap<HostSoftware>, "daemon" | "
  * same bytes on every machine, whereas the output of Node.js' own gzip depends on the CPU.
  */
 function readCompressed(script: string): string {
-  const text = readFileSync(path.join(__dirname, "..", "scripts", script), "utf8");
+  const text = readFileSync(path.join(SCRIPTS, script), "utf8");
   return Buffer.from(gzipSync(strToU8(text), { level: 9, mtime: 0 })).toString("base64");
 }
 /** The boot scripts, each with the suffix of its file name on the host. */
-const SCRIPTS = [
+const BOOT_SCRIPTS = [
   ["prepare", readCompressed("boot/prepare-host.sh")],
   ["apt", readCompressed("shared/apt.sh")],
   ["engine", readCompressed("shared/engine.sh")],
@@ -123,7 +124,7 @@ export function userData(args: UserData): string {
         permissions: "0644",
         content: sshdConfig(login),
       },
-      ...[...SCRIPTS, ...(volumes.length > 0 ? [VOLUMES] : [])].map(([name, content]) => ({
+      ...[...BOOT_SCRIPTS, ...(volumes.length > 0 ? [VOLUMES] : [])].map(([name, content]) => ({
         path: `${SBIN}${name}`,
         permissions: "0755",
         encoding: "gz+b64",

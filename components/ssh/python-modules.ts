@@ -1,12 +1,12 @@
 /**
- * Sends Python modules of components/scripts to a host, so that a command does not depend on the version of the scripts
+ * Sends Python modules of nodes-program/src to a host, so that a command does not depend on the version of the scripts
  * that is installed there. They are imported from memory, because the disk may be full.
  */
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { deflateSync } from "node:zlib";
 
-const SCRIPTS = path.join(__dirname, "../scripts");
+import { SCRIPTS } from "../common/scripts-folder";
 
 /** Python code that makes the modules on the first line of stdin importable. */
 export const IMPORTER = `import binascii, json, sys, zlib
@@ -43,7 +43,7 @@ export function packModules(...names: readonly string[]): string {
   return deflateSync(JSON.stringify(sources)).toString("base64");
 }
 
-/** Returns a pattern of scripts/nodes/code.py, which defines what counts as an import. */
+/** Returns a pattern of nodes-program/src/nodes/code.py, which defines what counts as an import. */
 function patternOf(name: "IMPORT" | "MEMBER"): RegExp {
   const pattern = new RegExp(`^${name} = r"(.+)"$`, "m").exec(readModuleSource("nodes.code") ?? "")?.[1];
   if (pattern === undefined) throw new Error(`nodes/code.py lacks the pattern ${name}`);
@@ -51,7 +51,7 @@ function patternOf(name: "IMPORT" | "MEMBER"): RegExp {
 }
 
 /**
- * Returns the source of a module in components/scripts, or `undefined` if the name belongs to a function or
+ * Returns the source of a module in nodes-program/src, or `undefined` if the name belongs to a function or
  * to the standard library.
  */
 function readModuleSource(module: string): string | undefined {

@@ -8,7 +8,7 @@ import { runModuleOn } from "../swarm/membership/ask-managers";
 /** The script may wait for the timer's turn, and each of the two may wait for a restart of the proxy. */
 const SECONDS = 180;
 
-/** The output of scripts/retry_certificates.py. */
+/** The output of nodes-program/src/retry_certificates.py. */
 export interface CertificateRetry {
   readonly hasBalancer?: boolean;
   /** Whether the proxy has just been restarted, to renew a certificate that has expired or nearly so. */

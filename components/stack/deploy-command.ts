@@ -7,7 +7,7 @@ import { scriptFolderOf } from "./script-upload";
 
 /**
  * The deployment script extends `timeoutSeconds` by the waits that the compose file asks for, such as `stop_grace_period`.
- * This is the upper limit of that extension, in seconds. See scripts/deploy/plan/order.py.
+ * This is the upper limit of that extension, in seconds. See nodes-program/src/deploy/plan/order.py.
  */
 const MAX_EXTRA_SECONDS = 3600;
 

@@ -1,4 +1,4 @@
-/** Reads what scripts/deploy/apply/report.py has printed, in this update or in an earlier one. */
+/** Reads what nodes-program/src/deploy/apply/report.py has printed, in this update or in an earlier one. */
 import type { PortRoute, Route } from "../network/url-check";
 
 /** A service of a stack, as of the last deployment. */

@@ -38,7 +38,7 @@ export function describeFolders(
 }
 
 /**
- * Describes the stack's bind mounts of local folders for scripts/deploy/plan/folders.py, which runs on a
+ * Describes the stack's bind mounts of local folders for nodes-program/src/deploy/plan/folders.py, which runs on a
  * manager and cannot read those folders. In the result, `key` is a volume's key, and `at` is the mount's
  * location in the compose file.
  * - `folders`: the keys of the volumes that replace local folders.

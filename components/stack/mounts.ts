@@ -1,6 +1,6 @@
 /**
  * Remembers in Pulumi's state which volumes and host paths a stack has mounted, because the swarm's data labels are lost
- * with the swarm. The deployment script decides which of them are data: see scripts/deploy/plan/recovery.py.
+ * with the swarm. The deployment script decides which of them are data: see nodes-program/src/deploy/plan/recovery.py.
  */
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";

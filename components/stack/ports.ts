@@ -41,7 +41,7 @@ export function closedPortWarnings({ file }: Compose, open: OpenPortsOutput): st
  * mesh would take over that port on every node.
  *
  * @param ports - The cluster's ports that this program knows. The manager checks the rest, in
- * scripts/deploy/plan/conflicts.py.
+ * nodes-program/src/deploy/plan/conflicts.py.
  */
 export function reservedPortErrors({ file }: Compose, ports: Partial<SwarmPorts>): ValidationError[] {
   const { ssh, listen, dataPath, report, store, tunnel } = ports;

@@ -6,11 +6,11 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "../common/errors";
 import { quote } from "../common/quote";
+import { SCRIPTS } from "../common/scripts-folder";
 import { mayBeCluster } from "../ssh/access";
-import { SCRIPTS } from "../swarm/commands/script-copy";
 import { dockerPrefix, type StackContext } from "./context";
 
-/** The time limit for saving a stack's files outside volumes. See scripts/files/archives.py. */
+/** The time limit for saving a stack's files outside volumes. See nodes-program/src/files/archives.py. */
 const SAVE_SECONDS = 3720;
 
 /** A Node.js script that prints $ADVICE and fails if it cannot open a TCP connection to $HOST:$PORT. */

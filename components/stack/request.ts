@@ -1,4 +1,4 @@
-/** Builds the input of the deployment script. See scripts/deploy-stack.py. */
+/** Builds the input of the deployment script. See nodes-program/src/deploy-stack.py. */
 import * as pulumi from "@pulumi/pulumi";
 
 import { httpRanges } from "../network/ports";

@@ -42,7 +42,7 @@ async function isInSwarm(context: StackContext, { file }: Compose): Promise<bool
   return traces.services.length > 0 || traces.nodes.some(node => labels.some(label => node?.[label]));
 }
 
-/** Returns the key of the node label that locates a volume or a host path. See `key_of` in scripts/model/labels.py. */
+/** Returns the key of the node label that locates a volume or a host path. See `key_of` in nodes-program/src/model/labels.py. */
 const volumeLabelOf = (name: string): string =>
   `digitalocean-swarm.data.${/^[\w.-]+$/.test(name) ? `volume.${name}` : `hex.${Buffer.from(name).toString("hex")}`}`;
 

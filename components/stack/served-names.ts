@@ -1,5 +1,5 @@
 /**
- * Checks during a preview that the ingress can serve a stack's URLs. scripts/deploy/plan/routes.py repeats the check during
+ * Checks during a preview that the ingress can serve a stack's URLs. nodes-program/src/deploy/plan/routes.py repeats the check during
  * deployment, which also covers clusters in other projects.
  */
 import type * as pulumi from "@pulumi/pulumi";

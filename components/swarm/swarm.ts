@@ -180,7 +180,7 @@ interface FormedSwarm extends Joined {
 
 /**
  * Forms the swarm in five steps. Steps 2 to 5 register Commands, which are Pulumi resources that run a script over SSH.
- * The functions only prepare a script's input, so the comments name the script that does the work in ../scripts.
+ * The functions only prepare a script's input, so the comments name the script that does the work in nodes-program/src.
  */
 function formSwarm(context: SwarmContext, api: DockerApi, { software }: UpdatePlan): FormedSwarm {
   // Step 1 is the caller's: `createDroplets` in ../swarm-cluster.ts creates the hosts behind a firewall.

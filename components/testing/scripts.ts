@@ -1,4 +1,4 @@
-/** Simulates the results that the scripts in components/scripts print. */
+/** Simulates the results that the scripts in nodes-program/src print. */
 import { ROUTES_LABEL } from "../network/ingress";
 import { digitsOf, type Values } from "./values";
 

@@ -6,9 +6,9 @@ import execa from "execa";
 import { markdownTable } from "./table";
 
 const ROOT = path.resolve(__dirname, "../..");
-const SCRIPTS = "components/scripts";
+const SCRIPTS = "nodes-program/src";
 
-/** A line that tests/python/bench_backup.py prints. */
+/** A line that nodes-program/tests/bench_backup.py prints. */
 interface Measurement {
   case: string;
   /** Null for restic alone. */
@@ -22,10 +22,14 @@ interface Measurement {
 export async function measureBackupOfFiles(counts: readonly number[]): Promise<string> {
   const rows: string[][] = [];
   for (const count of counts) {
-    const { stdout } = await execa("python3", ["-B", "tests/python/bench_backup.py", `${count}`, SCRIPTS], {
-      cwd: ROOT,
-      env: { PYTHONPATH: SCRIPTS },
-    });
+    const { stdout } = await execa(
+      "python3",
+      ["-B", "nodes-program/tests/bench_backup.py", `${count}`, SCRIPTS],
+      {
+        cwd: ROOT,
+        env: { PYTHONPATH: SCRIPTS },
+      },
+    );
     const measurements = stdout.split("\n").map(line => JSON.parse(line) as Measurement);
 
     for (const ours of measurements.filter(({ scripts }) => scripts)) {

@@ -14,10 +14,10 @@ export async function measurePlan(): Promise<string> {
   for (const services of [30, 300, 3000]) {
     const { stdout } = await execa(
       "python3",
-      ["-B", "tests/python/bench_plan.py", `${services}`, `${NODES}`],
+      ["-B", "nodes-program/tests/bench_plan.py", `${services}`, `${NODES}`],
       {
         cwd: ROOT,
-        env: { PYTHONPATH: "components/scripts" },
+        env: { PYTHONPATH: "nodes-program/src" },
       },
     );
     const seconds = JSON.parse(stdout) as number[];

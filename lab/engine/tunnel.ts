@@ -5,7 +5,7 @@ import { existsSync } from "node:fs";
 import { NO_FALLBACK_TUNNELS, raise } from "./kernel";
 import type { Report } from "./prerequisites";
 
-/** components/scripts/boot/tunnel.sh has the same list. */
+/** nodes-program/src/boot/tunnel.sh has the same list. */
 const MODULES = ["xfrm_user", "esp4", "fou", "ipip"];
 
 /** Returns whether a droplet finds all modules of the tunnel loaded. */

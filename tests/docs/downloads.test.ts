@@ -5,7 +5,7 @@ const ROOT = path.join(__dirname, "../..");
 const PLAIN_REDIRECTION = /[ `]>[^\s`'"]+\.(tar|sql|dump)\b(?!\.part)/g;
 
 test("no message or page advises a download that empties an earlier archive when it fails", () => {
-  const files = ["commands", "components", "docs"]
+  const files = ["commands", "components", "nodes-program/src", "docs"]
     .flatMap(folder =>
       readdirSync(path.join(ROOT, folder), { recursive: true, encoding: "utf8" }).map(name =>
         path.join(folder, name),

@@ -30,7 +30,7 @@ const CLEAR = [
 
 /** Returns the scripts that run on nodes and whose file names have this ending. */
 function scripts(end: string): string[] {
-  return execFileSync("git", ["ls-files", `components/*scripts/*${end}`], { cwd: ROOT, encoding: "utf8" })
+  return execFileSync("git", ["ls-files", `nodes-program/src/*${end}`], { cwd: ROOT, encoding: "utf8" })
     .trim()
     .split("\n")
     .map(file => path.join(ROOT, file));

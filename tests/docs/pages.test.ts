@@ -148,7 +148,7 @@ test("the guides use no key, file or stack of a clone", () => {
 });
 
 test("each page and heading that the product's messages name exists", () => {
-  const named = ["components", "commands"]
+  const named = ["components", "commands", "nodes-program/src"]
     .flatMap(folder =>
       readdirSync(path.join(ROOT, folder), { recursive: true, encoding: "utf8" }).map(file =>
         path.join(ROOT, folder, file),

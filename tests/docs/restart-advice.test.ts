@@ -120,10 +120,12 @@ function textsOfPage(file: string): string[] {
 
 const FOUND = [
   ...filesLike("components/*.ts", "commands/*.ts").map(file => ({ file, texts: textsOfTypeScript(file) })),
-  ...filesLike("components/*.py", "components/*.sh", "commands/*.py", "commands/*.sh").map(file => ({
-    file,
-    texts: textsOfScript(file),
-  })),
+  ...filesLike("nodes-program/src/*.py", "nodes-program/src/*.sh", "commands/*.py", "commands/*.sh").map(
+    file => ({
+      file,
+      texts: textsOfScript(file),
+    }),
+  ),
   ...filesLike("README.md", "docs/*.md").map(file => ({
     file,
     texts: textsOfPage(file),

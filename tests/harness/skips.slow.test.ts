@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import * as path from "node:path";
 
-const FILE = "tests/python/planner.test.ts";
+const FILE = "tests/python.test.ts";
 
 test.each([
   [{}, 0],

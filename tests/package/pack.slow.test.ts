@@ -51,7 +51,8 @@ describe("the package", () => {
       /^docs\/images\/topology\.svg$/,
       /^dist\/([\w-]+\/)*[\w-]+\.(js|d\.ts|d\.ts\.map)$/,
       /^dist\/([\w-]+\/)*scripts\/([\w-]+\/)*[\w-]+\.(sh|py|pl)$/,
-      /^dist\/components\/scripts\.tar\.gz$/,
+      /^dist\/nodes-program\/src\/([\w-]+\/)*[\w-]+\.(sh|py|pl)$/,
+      /^dist\/nodes-program\/scripts\.tar\.gz$/,
       /^template\/(Pulumi\.yaml|index\.js|package\.json|README\.md)$/,
       /^examples\/github-actions\/deploy\.yaml$/,
       /^components\/plugin\.js$/,
@@ -65,7 +66,7 @@ describe("the package", () => {
 
   test("has the same archive of the scripts that a clone packs", () => {
     const prepacked = readFileSync(
-      path.join(dir, "node_modules/digitalocean-swarm/dist/components/scripts.tar.gz"),
+      path.join(dir, "node_modules/digitalocean-swarm/dist/nodes-program/scripts.tar.gz"),
     );
     expect(prepacked.equals(compressedArchive())).toBe(true);
   });

@@ -19,7 +19,7 @@ function hostWith(...modules: string[]): FakeHost {
 const options = (host: FakeHost) => ({ env: { MODULES: host.path("modules"), TUNNEL: host.path("tunnel") } });
 
 test("the firewall, the tunnel and the deployments agree on the tunnel's port", () => {
-  const cwd = path.join(__dirname, "../../components/scripts");
+  const cwd = path.join(__dirname, "../../nodes-program/src");
   const portFrom = (program: string, ...args: string[]) =>
     Number(execFileSync(program, args, { cwd, encoding: "utf8" }));
 

@@ -20,7 +20,7 @@ import * as mocked from "../../components/surroundings/mocked";
 import { startRecording } from "../unit/helpers/mocks";
 import { recordsOf, SAMPLED_COMMITS } from "./samples";
 
-/** The keys that only the scripts on the managers read. tests/python/release/test_released_records.py tests those keys. */
+/** The keys that only the scripts on the managers read. nodes-program/tests/release/test_released_records.py tests those keys. */
 const KEYS_OF_SCRIPTS = ["keeps", "images", "imagesHash", "versionHash"];
 /** The keys that are newer than the last release. Their readers must accept a label that lacks them. */
 const NEW_KEYS: string[] = [];

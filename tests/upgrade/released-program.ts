@@ -1,4 +1,4 @@
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
@@ -39,6 +39,13 @@ export const isBefore = (version: Version, other: Version): boolean =>
 export function revisionOf(versionOrRevision: string): string {
   const version = RELEASED.find(released => released === versionOrRevision);
   return version ? commitOf(version) : versionOrRevision;
+}
+
+/** Returns the folder of the nodes' program in a version or a commit. Versions up to 0.12.0 have it in `components/`. */
+export function scriptsFolderOf(version: string): string {
+  const folders = ["nodes-program/src", "components/scripts"];
+  const args = ["ls-tree", "--name-only", revisionOf(version), ...folders];
+  return execFileSync("git", args, { cwd: ROOT, encoding: "utf8" }).trim();
 }
 
 /** The folder that a stack is built from, relative to the program's folder. */

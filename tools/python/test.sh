@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Runs the tests in tests/python. The arguments are pytest's.
+# Runs the tests in nodes-program/tests. The arguments are pytest's.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 source tools/python/tools.sh test
 export PYTHONPYCACHEPREFIX=$TOOLS/pycache HYPOTHESIS_STORAGE_DIRECTORY=$TOOLS/hypothesis
-pytest --quiet tests/python ${PROPERTY_SEED:+--hypothesis-seed "$PROPERTY_SEED"} "$@"
+pytest --quiet nodes-program/tests ${PROPERTY_SEED:+--hypothesis-seed "$PROPERTY_SEED"} "$@"

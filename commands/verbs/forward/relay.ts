@@ -1,4 +1,4 @@
-/** Runs components/scripts/cli/relay.py on a task's node. */
+/** Runs nodes-program/src/cli/relay.py on a task's node. */
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import type { Socket } from "node:net";
 import type { Readable } from "node:stream";

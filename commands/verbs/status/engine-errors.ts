@@ -3,7 +3,7 @@ import type { HostView } from "../../inspect/host";
 
 /** The errors with which bbolt refuses to open a file. The swarm's only bbolt file is tasks.db. */
 const UNREADABLE_DATABASE = /\b(invalid database|checksum error|file size too small)/;
-/** Matches an engine's errors about its Raft log and snapshots. components/scripts/shared/damaged.sh has the same pattern. */
+/** Matches an engine's errors about its Raft log and snapshots. nodes-program/src/shared/damaged.sh has the same pattern. */
 const DAMAGED_STATE = /WAL|wal:|walpb:|snap:|snapshot/;
 
 export type Damage = "configuration" | "taskDatabase" | "raftState" | "expiredCertificate";
@@ -11,7 +11,7 @@ export type Damage = "configuration" | "taskDatabase" | "raftState" | "expiredCe
 /** Returns what a host's engine names as unusable, if its error or its stack trace shows that. */
 export function damageOf(host: HostView | undefined): Damage | undefined {
   const { stack = "", error: lastError = "" } = host?.engineUnit ?? {};
-  // `has_configuration_error` in components/scripts/shared/engine.sh has the same text.
+  // `has_configuration_error` in nodes-program/src/shared/engine.sh has the same text.
   if (lastError.includes("unable to configure the Docker daemon")) return "configuration";
   if (/bbolt.*swarmkit/.test(stack)) return "taskDatabase";
   // Raft's own checks of its log end the engine through the logger.

@@ -105,7 +105,7 @@ export function diskProblems(name: string, { problems, dataRoot = "/var/lib/dock
       };
     if (problem.kind !== "stuck") return problem;
 
-    // components/scripts/shared/reserve.py creates the reserve file.
+    // nodes-program/src/shared/reserve.py creates the reserve file.
     const reserve = quote(`${dataRoot}/digitalocean-swarm-reserve`);
     const free = `rm -f ${reserve}; apt-get clean; journalctl --vacuum-size=50M`;
     return {

@@ -42,7 +42,7 @@ export function networkFailure(evidence: Evidence, node: NodeOutput): NetworkFai
   }
 
   const { port, address = "" } = listingOf(node, evidence.swarm) ?? {};
-  // `is_cut_off` in scripts/shared/repair.sh has the same rule.
+  // `is_cut_off` in nodes-program/src/shared/repair.sh has the same rule.
   const host = evidence.host(name);
   if (port === "silent" || (port === "closed" && runsAsManager(host) && !isStarting(host)))
     return {

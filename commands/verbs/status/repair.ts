@@ -1,7 +1,7 @@
 /**
  * Chooses the advice for a node that accepts a login, but is not a working member. `swarm.reconcile` repairs such a node
  * whatever the cause is, so the advice for single causes is only for the nodes that a reconcile would leave alone.
- * tests/repair-cases.ts keeps this file in step with components/scripts/shared/repair.sh.
+ * tests/repair-cases.ts keeps this file in step with nodes-program/src/shared/repair.sh.
  */
 import { quote } from "../../../components/common/quote";
 import type { NodeOutput } from "../../../components/nodes/node";

@@ -1,4 +1,4 @@
-/** The CLI's side of components/scripts/volumes/lock.py, which stops the services that use some data. */
+/** The CLI's side of nodes-program/src/volumes/lock.py, which stops the services that use some data. */
 import type { Disk } from "../../remote/disk";
 import type { Session } from "../../remote/session";
 

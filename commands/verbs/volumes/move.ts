@@ -1,5 +1,5 @@
 /**
- * `volumes move`: copies data to another node while its services are stopped. components/scripts/volumes/move.py checks
+ * `volumes move`: copies data to another node while its services are stopped. nodes-program/src/volumes/move.py checks
  * that the move is possible, and updates the node labels that record the data's location.
  */
 import { CommandFailed, messageOf } from "../../common/process";

@@ -1,4 +1,4 @@
-/** A connection to the image store of a cluster's first manager. scripts/images/receive.py is its other end. */
+/** A connection to the image store of a cluster's first manager. nodes-program/src/images/receive.py is its other end. */
 import { createReadStream } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 

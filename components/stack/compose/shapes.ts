@@ -4,7 +4,7 @@ import { hasErrorMarker, reportMarkers, UNREADABLE } from "./error-markers";
 import { type AddError, below, getOwnProperty, isTree, mapValues, treeOf } from "./tree";
 
 /**
- * Validates a value, and converts it to the type that scripts/deploy/model/compose.py expects. Returning `undefined` omits
+ * Validates a value, and converts it to the type that nodes-program/src/deploy/model/compose.py expects. Returning `undefined` omits
  * the key.
  */
 export type Shape<T> = (value: unknown, at: string, addError: AddError) => T | undefined;

@@ -1,4 +1,4 @@
-/** Validates `volumeBackups`, and describes it for the nodes. scripts/backups takes the backups. */
+/** Validates `volumeBackups`, and describes it for the nodes. nodes-program/src/backups takes the backups. */
 import { createHash } from "node:crypto";
 
 import * as pulumi from "@pulumi/pulumi";

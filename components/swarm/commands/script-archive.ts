@@ -7,12 +7,12 @@ import { gunzipSync } from "node:zlib";
 import { gzipSync } from "fflate";
 import { Header } from "tar/header";
 
-/** Folder of the scripts that run on hosts. */
-export const SCRIPTS = path.join(__dirname, "..", "..", "scripts");
+import { SCRIPTS } from "../../common/scripts-folder";
+
 /** Name of the tar file on a host. */
 export const ARCHIVE = "scripts.tar";
 /** The compressed tar file that `npm run build` adds to `dist/`. A clone has no such file, and packs its scripts in each run. */
-export const PREPACKED = `${SCRIPTS}.tar.gz`;
+export const PREPACKED = path.join(SCRIPTS, "../scripts.tar.gz");
 
 const BLOCK_BYTES = 512;
 

@@ -12,7 +12,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { compressedArchive, COPY, SCRIPTS_VERSION } from "./script-archive";
 
-export { ARCHIVE, COPY, VERSION_FOLDER as PLACE, SCRIPTS } from "./script-archive";
+export { ARCHIVE, COPY, VERSION_FOLDER as PLACE } from "./script-archive";
 
 /** Arguments of {@link copyScripts}. */
 export interface CopyArgs {

@@ -43,7 +43,7 @@ export interface DiskReport {
   /** The node's previous name if its pool was renamed, and otherwise empty. */
   readonly former_name: string;
   /**
-   * The further lines of the report, which scripts/shared/disk.sh describes. Omitted unless the report is complete.
+   * The further lines of the report, which nodes-program/src/shared/disk.sh describes. Omitted unless the report is complete.
    * LEGACY: up to version 0.11.0, no stored report said so.
    */
   readonly details?: Readonly<Record<"empty" | "new" | "written" | "missing", readonly string[]>>;

@@ -30,7 +30,7 @@ export interface ManagerLogin {
   readonly login: Login;
 }
 
-/** What a manager with a leader reports. See scripts/members.py. Secret. */
+/** What a manager with a leader reports. See nodes-program/src/members.py. Secret. */
 export interface Survey {
   readonly nodes: readonly ListedNode[];
   /** The host paths in which services store data. */

@@ -20,7 +20,7 @@ const READ_ROUNDS = 2;
 /** The time for the successor to get its labels, and to pull the proxy's images. */
 const START_SECONDS = 120;
 
-/** The output of scripts/copy_certificates.py. Secret. */
+/** The output of nodes-program/src/copy_certificates.py. Secret. */
 interface Copy {
   readonly text?: string;
 }

@@ -8,10 +8,10 @@ import * as path from "node:path";
 import { printable } from "../../common/advice";
 import { reasonOf } from "../../common/errors";
 import { quote } from "../../common/quote";
+import { SCRIPTS } from "../../common/scripts-folder";
 import { DOCKER_API_PORT } from "../../network/ports";
 import { type Login, RemoteProgram } from "../../ssh/remote-program";
 import { asRoot } from "../../ssh/sudo";
-import { SCRIPTS } from "../commands/script-archive";
 
 /** The sum of the script's own time limits, and the time for a restart of Docker. */
 const SECONDS = 480;

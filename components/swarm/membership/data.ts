@@ -146,7 +146,7 @@ export function saveDataLabels(
 
 /**
  * Maps the ID of each former swarm node to the name of the droplet that this update deletes, or to "" if no droplet
- * is deleted. scripts/data/former.py reads the result.
+ * is deleted. nodes-program/src/data/former.py reads the result.
  *
  * @param former - The last update's nodes that are no longer members. `identity` is the droplet's ID.
  * @param leaving - The former nodes whose hosts have not joined again.
@@ -166,7 +166,7 @@ function dropletsToDelete(
 
 /**
  * Parses the output of a node's join script. A line `disk: found X` names data on the host, and `disk: lasting X`
- * names storage that survives the host's replacement. See scripts/shared/disk.sh.
+ * names storage that survives the host's replacement. See nodes-program/src/shared/disk.sh.
  *
  * @param paths - Further paths that survive, such as the mount points of block volumes.
  */

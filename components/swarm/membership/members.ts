@@ -1,6 +1,6 @@
 /** What the managers know about the swarm's nodes. The CLI loads this file too, so it imports no library. */
 
-/** A node as scripts/checks/members.py describes it. */
+/** A node as nodes-program/src/checks/members.py describes it. */
 export interface ListedNode {
   readonly id: string;
   /** The value of the node's name label, or an empty string if the node has none. */

@@ -50,7 +50,7 @@ export function managerWithState(
   const firstWith = (condition: (engine: EngineState) => boolean) =>
     [...states].find(([, engine]) => condition(engine))?.[0];
 
-  // An expired certificate stops a manager, and leaves its state intact. See scripts/shared/expired.sh.
+  // An expired certificate stops a manager, and leaves its state intact. See nodes-program/src/shared/expired.sh.
   const usable =
     firstWith(engine => engine.isManager && ["", clusterId].includes(engine.clusterId)) ??
     firstWith(({ error }) => error.includes("not valid after"));

@@ -1,4 +1,4 @@
-/** Extracts from the managers' report what scripts/shared/repair.sh needs to know about one host. */
+/** Extracts from the managers' report what nodes-program/src/shared/repair.sh needs to know about one host. */
 import type { RepairFacts } from "../commands/script";
 import { hasMajority, type Survey, workingManagers } from "./ask-managers";
 import { MAX_CLOCK_DIFFERENCE_SECONDS } from "./members";

@@ -11,7 +11,7 @@ import { digest, NO_SOFTWARE, poolDaemonHashes, type SoftwareChange, softwareTex
 
 /** Time to fetch and install packages, and for the engine to start. */
 const UPDATE_SECONDS = 1200;
-/** Time for a node to start a task and save its files before its drain. See scripts/drain/written_files.py. */
+/** Time for a node to start a task and save its files before its drain. See nodes-program/src/drain/written_files.py. */
 const SAVE_SECONDS = 720;
 /**
  * The maximum number of batches that a pool is split into by default. Each batch has its own Commands, so more batches would

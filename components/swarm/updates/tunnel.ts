@@ -1,4 +1,4 @@
-/** Applies `encryptedOverlays`: the tunnel that carries encrypted overlay networks in UDP. See scripts/boot/tunnel.sh. */
+/** Applies `encryptedOverlays`: the tunnel that carries encrypted overlay networks in UDP. See nodes-program/src/boot/tunnel.sh. */
 import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmContext } from "../commands/context";

@@ -82,7 +82,7 @@ export class UserProject {
       await copyExamples(path.dirname(dir));
       for (const file of ["package.json", "tsconfig.json"])
         await cp(path.join(ROOT, file), path.join(dir, "..", file));
-      for (const folder of ["node_modules", "components", "commands"])
+      for (const folder of ["node_modules", "components", "commands", "nodes-program"])
         await symlink(path.join(ROOT, folder), path.join(dir, "..", folder));
     };
     await UserProject.within(world, name, act, make, backend);

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import * as path from "node:path";
 
 import { needing } from "../../needs";
-import { checkOut, isBefore, RELEASED, type Version } from "../../upgrade/released-program";
+import { checkOut, isBefore, RELEASED, scriptsFolderOf, type Version } from "../../upgrade/released-program";
 import { advisedRestores, connectResticNodes, type Files, ResticNode } from "../helpers/restic-node";
 
 const DATA = "shop_data";
@@ -27,7 +27,7 @@ async function afterBackupsBy(
         await backUp(released);
         return [await released.call<object>("save_bucket"), await released.files(DATA)] as const;
       },
-      path.join(folder, "components/scripts"),
+      path.join(folder, scriptsFolderOf(version)),
     );
     await ResticNode.with(async node => {
       await node.call("load_bucket", bucket);

@@ -8,7 +8,7 @@ import { needing } from "../../needs";
 const HANGS_MS = 3_600_000;
 const NEEDS = ["python", "venv", "openssl", "restic"] as const;
 
-/** Runs the tests in tests/python that use the real restic and match `keywords`. None of them may be skipped. */
+/** Runs the tests in nodes-program/tests that use the real restic and match `keywords`. None of them may be skipped. */
 async function expectToPass(keywords: string): Promise<void> {
   const script = path.join(__dirname, "../../../tools/python/test.sh");
   const { stdout } = await execa(script, ["-m", "restic", "-k", keywords], { timeout: HANGS_MS });
@@ -22,7 +22,7 @@ needing(...NEEDS, "ctimes")(
 );
 
 needing(...NEEDS)(
-  "the other tests in tests/python that run the real restic pass",
+  "the other tests in nodes-program/tests that run the real restic pass",
   () => expectToPass("not test_capture"),
   HANGS_MS,
 );

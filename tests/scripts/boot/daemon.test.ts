@@ -4,7 +4,7 @@ import * as path from "node:path";
 
 import execa from "execa";
 
-const SCRIPT = path.join(__dirname, "../../../components/scripts/boot/daemon.py");
+const SCRIPT = path.join(__dirname, "../../../nodes-program/src/boot/daemon.py");
 const DEFAULTS = { "log-driver": "json-file", "log-opts": { "max-size": "10m" } };
 
 let directory: string;

@@ -1,4 +1,4 @@
-/** The temporary services with which a manager asks another node: see components/scripts/nodes. */
+/** The temporary services with which a manager asks another node: see nodes-program/src/nodes. */
 import type { ServerResponse } from "node:http";
 
 const PREFIX = "digitalocean-swarm-ask-";

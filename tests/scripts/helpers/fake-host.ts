@@ -13,6 +13,7 @@ import {
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
+import { SCRIPTS } from "../../../components/common/scripts-folder";
 import {
   type BOUNDS,
   command,
@@ -20,7 +21,7 @@ import {
   type Inputs,
   type ScriptName,
 } from "../../../components/swarm/commands/script";
-import { PLACE, SCRIPTS } from "../../../components/swarm/commands/script-copy";
+import { PLACE } from "../../../components/swarm/commands/script-copy";
 import { nodeOf, type NodeState } from "./engine-objects";
 import { FakeEngine } from "./fake-engine";
 import { gossip, routesText } from "./machine";

@@ -1,5 +1,5 @@
 /**
- * Runs `volumes restore` against the node of tests/python/helpers/backup_node.py, which has the real restic. The command line,
+ * Runs `volumes restore` against the node of nodes-program/tests/helpers/backup_node.py, which has the real restic. The command line,
  * the choice of backups and the node's code are real. The manager's part, which labels nodes and starts services, is not.
  */
 import { spawn } from "node:child_process";
@@ -46,7 +46,7 @@ export class ResticNode {
   private readonly errors;
 
   private constructor(scripts: string) {
-    const PYTHONPATH = [path.join(ROOT, "tests/python"), scripts].join(":");
+    const PYTHONPATH = [path.join(ROOT, "nodes-program/tests"), scripts].join(":");
     this.child = spawn("python3", ["-B", "-m", "helpers.remote_node"], {
       env: { ...process.env, PYTHONPATH },
     });
@@ -57,7 +57,7 @@ export class ResticNode {
   /** Calls `act` with a node that is set up. @param scripts - The folder of the node's code. */
   public static async with<T>(
     act: (node: ResticNode) => Promise<T>,
-    scripts = path.join(ROOT, "components/scripts"),
+    scripts = path.join(ROOT, "nodes-program/src"),
   ): Promise<T> {
     const node = new ResticNode(scripts);
     const closed = once(node.child, "close");

@@ -34,7 +34,7 @@ needing("python").each([
 ])("a manager's script does the same for the stack %j", (STACK_FOR_ADVICE, expected) => {
   const script = "import sys; from shared.progress import say; say('shop', sys.argv[1])";
   const { stderr } = spawnSync("python3", ["-Bc", script, PLAIN], {
-    cwd: path.join(__dirname, "../../../components/scripts"),
+    cwd: path.join(__dirname, "../../../nodes-program/src"),
     env: { ...process.env, STACK_FOR_ADVICE },
     encoding: "utf8",
   });

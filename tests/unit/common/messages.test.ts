@@ -14,7 +14,7 @@ for message in sys.argv[1:]:
 `;
 
 function printedByPython(...messages: string[]): string {
-  const cwd = path.resolve(__dirname, "../../../components/scripts");
+  const cwd = path.resolve(__dirname, "../../../nodes-program/src");
   return spawnSync("python3", ["-B", "-c", PRINT, ...messages], { cwd, encoding: "utf8" }).stderr;
 }
 

@@ -189,7 +189,7 @@ test("the time limits are those of the alerts", async () => {
   expect([{ requestSeconds, shortSeconds }, portSeconds]).toEqual([limits, requestSeconds]);
 });
 
-/** tests/python/checks/test_urls.py gives the same cases to the alerts, for which a warning is no problem. */
+/** nodes-program/tests/checks/test_urls.py gives the same cases to the alerts, for which a warning is no problem. */
 const CASES = JSON.parse(readFileSync(path.join(__dirname, "../../url-cases.json"), "utf8")) as ({
   name: string;
   statuses: number[];

@@ -44,7 +44,7 @@ describe("user data", () => {
 
   test("brings the preparation, and runs it with the wanted engine", () => {
     const script = readFileSync(
-      path.join(__dirname, "../../../components/scripts/boot/prepare-host.sh"),
+      path.join(__dirname, "../../../nodes-program/src/boot/prepare-host.sh"),
       "utf8",
     );
     const { write_files, runcmd } = parsed("28.5.1");

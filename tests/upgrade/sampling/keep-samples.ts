@@ -12,6 +12,7 @@ import { say } from "../../e2e/runner/make-world";
 import type { World } from "../../e2e/runner/world";
 import { managers } from "../../e2e/scenarios/cluster/configs";
 import { save } from "../../unit/helpers/compose/folder";
+import { scriptsFolderOf } from "../released-program";
 import { type ConfigSpec, type RecordSample, SAMPLE_STACK, SAMPLES } from "../samples";
 import { applicationFiles, dockerfileFrom, ENV_FILE, LICENCE } from "./application";
 import { ReleasedProject } from "./released-project";
@@ -45,7 +46,12 @@ export async function keepSamples(world: World, commit: string, dir: string): Pr
     samples["attempts/succeeded.json"] = await attemptSample(world);
     await rollBackAndKeepHold(project);
     Object.assign(samples, await interruptDeployment(world, project));
-    Object.assign(samples, await recordSamples(world), await logSamples(world), await fieldsOf(dir));
+    Object.assign(
+      samples,
+      await recordSamples(world),
+      await logSamples(world),
+      await fieldsOf(path.join(dir, scriptsFolderOf(commit))),
+    );
 
     const folder = path.join(SAMPLES, commit);
     // The other files have fixed names, and are overwritten.
@@ -177,9 +183,9 @@ async function logSamples(world: World): Promise<Samples> {
   return { "logs.json": `${await world.onControl(`python3 - ${KEPT_LOGS}`, script)}\n` };
 }
 
-async function fieldsOf(dir: string): Promise<Samples> {
+async function fieldsOf(scripts: string): Promise<Samples> {
   const { stdout } = await execa("python3", ["-B", path.join(__dirname, "list-fields.py")], {
-    env: { PYTHONPATH: path.join(dir, "components/scripts") },
+    env: { PYTHONPATH: scripts },
   });
   return { "fields.json": `${stdout}\n` };
 }

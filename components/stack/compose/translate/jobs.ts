@@ -1,4 +1,4 @@
-/** Turns the top-level `jobs` into services, for scripts/jobs: https://docs.docker.com/reference/compose-file/jobs/ */
+/** Turns the top-level `jobs` into services, for nodes-program/src/jobs: https://docs.docker.com/reference/compose-file/jobs/ */
 import { parseCron, zoneNamed } from "../../../common/cron";
 import { HIDDEN } from "../load/variables";
 import { boolean, either, keys, list, named, oneOf, string } from "../shapes";

@@ -1,6 +1,6 @@
 /**
  * Decides from the compose file whether a service is a long-running server or a one-off that exits.
- * scripts/deploy/plan/lifecycle.py decides the remaining cases during deployment.
+ * nodes-program/src/deploy/plan/lifecycle.py decides the remaining cases during deployment.
  */
 import { ROLE_LABEL } from "../../../common/rollback";
 import type { ComposeFile, Service } from "../table";

@@ -55,7 +55,7 @@ export interface Folder {
 
 /**
  * Describes the mount of a local folder whose files are uploaded. It also lists the volume mounts to use instead if the
- * swarm already has a volume for that folder. scripts/deploy/plan/folders.py chooses between the two.
+ * swarm already has a volume for that folder. nodes-program/src/deploy/plan/folders.py chooses between the two.
  */
 export interface UploadedMount {
   readonly key: string;

@@ -6,7 +6,7 @@ import type { ComposeFile } from "../table";
 import { getOwnProperty, mapValues } from "../tree";
 import { type Awaited, hasRestartPolicy, type Lifecycle, lifecycleOf } from "./lifecycle";
 
-/** The deployment settings of one service, in the format that scripts/deploy/model/request.py expects. */
+/** The deployment settings of one service, in the format that nodes-program/src/deploy/model/request.py expects. */
 export interface Release {
   /** Maps each service that this service depends on to the condition to wait for. */
   readonly depends_on: Readonly<Record<string, string>>;

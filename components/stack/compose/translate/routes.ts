@@ -148,7 +148,7 @@ function parseRoute(text: string): Route | string {
 const urlOf = ({ host, path }: Route): string => `${host}${path}`;
 
 /**
- * Returns the name of a URL's router and service in Traefik. scripts/model/traefik.py must compute the same name.
+ * Returns the name of a URL's router and service in Traefik. nodes-program/src/model/traefik.py must compute the same name.
  */
 export const routerOfUrl = (url: string): string =>
   url.replace("*", "").replaceAll(".", "_").replaceAll("/", "__");

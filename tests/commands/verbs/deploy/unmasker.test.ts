@@ -41,7 +41,7 @@ function printedByPython(stack: string, ...messages: string[]): string {
   const code =
     "import sys\nfrom shared.progress import say\nfor text in sys.argv[2:]: say(sys.argv[1], text)";
   return spawnSync("python3", ["-B", "-c", code, `stack ${stack}`, ...messages], {
-    cwd: path.resolve(__dirname, "../../../../components/scripts"),
+    cwd: path.resolve(__dirname, "../../../../nodes-program/src"),
     env: { ...process.env, WITH_SEPARATORS: "1" },
     encoding: "utf8",
   }).stderr;

@@ -3,7 +3,7 @@ import * as assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
-import { SCRIPTS } from "../../../../components/swarm/commands/script-archive";
+import { SCRIPTS } from "../../../../components/common/scripts-folder";
 import { run, swarm } from "../../clients/commands";
 import { DirectStack } from "../../clients/direct-stack";
 import { must } from "../../faults/fault";

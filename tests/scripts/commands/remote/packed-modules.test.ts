@@ -1,10 +1,10 @@
-/** Imports each module that the CLI sends to a host. tests/python/test_imports.py checks the other modules. */
+/** Imports each module that the CLI sends to a host. nodes-program/tests/test_imports.py checks the other modules. */
 import { execFileSync, spawnSync } from "node:child_process";
 import { inflateSync } from "node:zlib";
 
 import { HANDLERS } from "../../../../commands/remote/requests";
+import { SCRIPTS } from "../../../../components/common/scripts-folder";
 import { IMPORTER, packModules } from "../../../../components/ssh/python-modules";
-import { SCRIPTS } from "../../../../components/swarm/commands/script-archive";
 
 /** Runs Python code that can import only the standard library and the packed modules. */
 function runPacked(modules: string[], code: string): { status: number | null; stderr: string } {

@@ -1,4 +1,4 @@
-/** The rules for lifecycles that take effect while a plan is applied. tests/python has those of the planner. */
+/** The rules for lifecycles that take effect while a plan is applied. nodes-program/tests has those of the planner. */
 import { records, swarmWith } from "../../helpers/data-host";
 import type { FakeHost } from "../../helpers/fake-host";
 import type { Fate } from "../../helpers/fake-services";

@@ -73,7 +73,7 @@ needing("python")("the Python code ignores no compose key that a manager receive
     ["-B", path.join(__dirname, "../../helpers/compose/ignored_keys.py")],
     {
       input: JSON.stringify({ name: "shop", owner: "shop", seconds: 60, compose: file, contents }),
-      env: { ...process.env, PYTHONPATH: path.join(__dirname, "../../../../components/scripts") },
+      env: { ...process.env, PYTHONPATH: path.join(__dirname, "../../../../nodes-program/src") },
       encoding: "utf8",
       timeout: 120_000,
     },

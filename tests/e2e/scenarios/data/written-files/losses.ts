@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
 import { quote } from "../../../../../components/common/quote";
-import { SCRIPTS } from "../../../../../components/swarm/commands/script-copy";
+import { SCRIPTS } from "../../../../../components/common/scripts-folder";
 import { OWNER } from "../../../../stack-input";
 import { command, run } from "../../../clients/commands";
 import { advised, type DirectStack } from "../../../clients/direct-stack";

@@ -21,8 +21,8 @@ from model.spec import ServiceSpec
 from model.swarm import Swarm
 from model.traefik import Route
 
-CASES = json.loads((Path(__file__).parents[2] / "url-cases.json").read_text())
-LIMITS = json.loads((Path(__file__).parents[2] / "url-limits.json").read_text())
+CASES = json.loads((Path(__file__).parents[3] / "tests" / "url-cases.json").read_text())
+LIMITS = json.loads((Path(__file__).parents[3] / "tests" / "url-limits.json").read_text())
 
 
 def test_the_time_limits_are_those_of_status():

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-SAMPLES = Path(__file__).parents[2] / "upgrade" / "samples"
+SAMPLES = Path(__file__).parents[3] / "tests" / "upgrade" / "samples"
 
 for_each_commit = pytest.mark.parametrize(
     "commit", sorted(folder.name for folder in SAMPLES.iterdir() if folder.is_dir())

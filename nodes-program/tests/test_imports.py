@@ -8,7 +8,6 @@ import re
 import shutil
 import subprocess
 import sys
-from configparser import ConfigParser
 from importlib import import_module
 from pathlib import Path
 
@@ -16,14 +15,15 @@ import pytest
 
 from nodes.code import zip_of
 
-COMPONENTS = Path(__file__).parents[2] / "components"
-SCRIPTS = COMPONENTS / "scripts"
-SOURCES = {file: file.read_text() for kind in ("py", "sh", "ts") for file in COMPONENTS.rglob(f"*.{kind}")}
+PROGRAM = Path(__file__).parents[1]
+SCRIPTS = PROGRAM / "src"
+FILES = [*SCRIPTS.rglob("*.py"), *SCRIPTS.rglob("*.sh"), *(PROGRAM.parent / "components").rglob("*.ts")]
+SOURCES = {file: file.read_text() for file in FILES}
 
 
 def matches(pattern):
     found = sorted({match for source in SOURCES.values() for match in re.findall(pattern, source)})
-    assert found, f"nothing in components/ matches {pattern}"
+    assert found, f"no source file matches {pattern}"
     return found
 
 
@@ -102,10 +102,12 @@ def test_a_module_for_another_node_is_packed_with_all_that_it_imports(tmp_path, 
 
 
 def test_every_package_has_a_layer():
-    config = ConfigParser()
-    config.read(COMPONENTS.parent / "tools/python/layers.ini")
+    config = (PROGRAM / "pyproject.toml").read_text()
+    roots, layers = (
+        re.search(rf"^{key} = (\[[^]]*)", config, re.M)[1] for key in ("root_packages", "layers")
+    )
     # boot/ has scripts for user data, which are never imported.
     packages = {file.parent.name for file in SCRIPTS.glob("*/*.py")} - {"boot"}
 
-    assert set(config["importlinter"]["root_packages"].split()) == packages
-    assert set(re.findall(r"\w+", config["importlinter:contract:packages"]["layers"])) == packages
+    assert set(re.findall(r"\w+", roots)) == packages
+    assert set(re.findall(r"\w+", layers)) == packages
