@@ -1,3 +1,5 @@
+import * as path from "node:path";
+
 import eslint from "@eslint/js";
 import prettier from "eslint-config-prettier";
 import importSort from "eslint-plugin-simple-import-sort";
@@ -17,17 +19,20 @@ const LAYERS = [
   "surroundings",
   "nodes",
   "swarm",
-  "stack",
-  "ingress",
   "guards",
   "cluster",
   "swarm-cluster",
+  "applications/stack",
+  "applications/ingress",
   "program",
 ];
+/** Returns the pattern of the path that leads from the parent of a folder to another entry. */
+const fromParentOf = (folder, entry) =>
+  path.posix.relative(path.posix.dirname(folder), entry).replaceAll(".", "\\.");
 const layered = (folder, i) =>
   ["*.ts", "*/*.ts", "*/*/*.ts"].map((files, depth) => {
     const allowed = [...LAYERS.slice(0, i), "surroundings/engine", "surroundings/mocked"];
-    const regex = String.raw`^(\.\./){${depth + 1}}(?!(${allowed.join("|")})(/|$))`;
+    const regex = String.raw`^(\.\./){${depth + 1}}(?!(${allowed.map(entry => fromParentOf(folder, entry)).join("|")})(/|$))`;
     const message = `Outside its own folder, ${folder}/ may import: ${allowed.join(", ")}.`;
     return {
       files: [`components/${folder}/${files}`],
@@ -128,6 +133,10 @@ export default tseslint.config(
     },
   },
   ...LAYERS.flatMap(layered),
+  {
+    files: ["components/swarm-cluster.ts"],
+    rules: { "no-restricted-imports": ["error", { patterns: ["../*", "./applications/*", "./program/*"] }] },
+  },
   {
     files: ["lab/rehearsal/**/*.ts"],
     rules: { "no-restricted-imports": ["error", { patterns: ["**/drivers/*", "**/tests/*"] }] },

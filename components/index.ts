@@ -12,8 +12,13 @@ export type {
 export { clusterFromStack, type ClusterOutputs } from "./program/cluster-from-stack";
 export { type ProgramOptions, swarmFromConfig } from "./program/from-config";
 export { InvalidArgsError, UserError, type ValidationError as Fault } from "./common/errors";
-export { Dns, type LetsEncryptOptions, type ProxyImages, type SwarmIngressArgs } from "./ingress/args";
-export { SwarmIngress } from "./ingress/swarm-ingress";
+export {
+  Dns,
+  type LetsEncryptOptions,
+  type ProxyImages,
+  type SwarmIngressArgs,
+} from "./applications/ingress/args";
+export { SwarmIngress } from "./applications/ingress/swarm-ingress";
 export { ControlEndpoint, type FirewallOptions, type FirewallRule, type VpcOptions } from "./network/args";
 export type { OpenPortsOutput } from "./network/ports";
 export {
@@ -29,9 +34,15 @@ export {
 export type { Role, NodeSpec } from "./nodes/node";
 export { outputsOf } from "./cluster/outputs";
 export type { AccessOutput, BastionOutput } from "./ssh/access";
-export type { BastionAccess, BuildOptions, ClusterAccess, RegistryLogin, SwarmStackArgs } from "./stack/args";
-export type { ServiceOutput } from "./stack/deployment-result";
-export { SwarmStack } from "./stack/swarm-stack";
+export type {
+  BastionAccess,
+  BuildOptions,
+  ClusterAccess,
+  RegistryLogin,
+  SwarmStackArgs,
+} from "./applications/stack/args";
+export type { ServiceOutput } from "./applications/stack/deployment-result";
+export { SwarmStack } from "./applications/stack/swarm-stack";
 export type { SshOptions, SshProxyOptions, SshProxyOutput } from "./ssh/args";
 export type { HostFacts, NodeOutput, SwarmNode } from "./nodes/node";
 export type { SwarmAccessOutput } from "./swarm/access";

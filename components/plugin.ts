@@ -11,6 +11,6 @@ import { skipUnusedTraces } from "./common/stack-traces";
 skipUnusedTraces();
 serveAsPlugin();
 
-export { SwarmIngress } from "./ingress/swarm-ingress";
-export { SwarmStack } from "./stack/swarm-stack";
+export { SwarmIngress } from "./applications/ingress/swarm-ingress";
+export { SwarmStack } from "./applications/stack/swarm-stack";
 export { SwarmCluster } from "./swarm-cluster";

@@ -1,8 +1,8 @@
 /** The input of deploy-stack.py, for tests that run it without Pulumi. */
 import * as assert from "node:assert/strict";
 
-import { readCompose } from "../components/stack/compose/compose";
-import { foldersForManager } from "../components/stack/folders";
+import { readCompose } from "../components/applications/stack/compose/compose";
+import { foldersForManager } from "../components/applications/stack/folders";
 
 export const OWNER = "urn:pulumi:dev::shop::SwarmStack::shop";
 

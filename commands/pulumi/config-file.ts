@@ -4,10 +4,10 @@ import * as path from "node:path";
 
 import { parseDocument } from "yaml";
 
+import { getOwnProperty, treeOf } from "../../components/applications/stack/compose/tree";
 import { stackFiles } from "../../components/common/pulumi-stacks";
 import { readText } from "../../components/common/text";
 import { PrivateFolder } from "../../components/ssh/private-folder";
-import { getOwnProperty, treeOf } from "../../components/stack/compose/tree";
 import { report } from "../common/print";
 import { CommandFailed, run } from "../common/process";
 import { parse, pulumi, type Source } from "./cli";

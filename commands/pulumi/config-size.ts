@@ -1,6 +1,6 @@
 /** The limit on the size of a Pulumi stack's configuration. */
+import { isTree } from "../../components/applications/stack/compose/tree";
 import { quote } from "../../components/common/quote";
-import { isTree } from "../../components/stack/compose/tree";
 import type { Config } from "./config";
 import { pathBelow } from "./config-path";
 

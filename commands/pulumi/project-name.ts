@@ -2,10 +2,10 @@
 
 import { parseDocument } from "yaml";
 
+import type { Tree } from "../../components/applications/stack/compose/tree";
 import { projectFile } from "../../components/common/pulumi-stacks";
 import { readText } from "../../components/common/text";
 import { byNamespace, likeliestProject } from "../../components/program/settings";
-import type { Tree } from "../../components/stack/compose/tree";
 
 /**
  * @param values - The configuration's values, by keys that include their namespace.

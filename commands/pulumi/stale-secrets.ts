@@ -6,10 +6,10 @@ import * as path from "node:path";
 
 import { parseDocument } from "yaml";
 
+import { treeOf } from "../../components/applications/stack/compose/tree";
 import { stackFiles } from "../../components/common/pulumi-stacks";
 import { quote } from "../../components/common/quote";
 import { readText } from "../../components/common/text";
-import { treeOf } from "../../components/stack/compose/tree";
 import { report } from "../common/print";
 import { run } from "../common/process";
 import { YAML_OPTIONS } from "./config-layout";

@@ -5,8 +5,8 @@
  */
 import { isDeepStrictEqual } from "node:util";
 
-import { isEnvFile } from "../../components/stack/compose/load/env-file";
-import type { Place } from "../../components/stack/variable-sources";
+import { isEnvFile } from "../../components/applications/stack/compose/load/env-file";
+import type { Place } from "../../components/applications/stack/variable-sources";
 import { CommandFailed } from "../common/process";
 import { isMounted, isParsed, whyFileCannotStore, withValueAt } from "./places";
 import type { Entry, Values } from "./values";

@@ -1,6 +1,6 @@
 /** Decides how the configuration stores a stack's values. Nothing here changes what a service gets. */
-import { joinLines } from "../../components/stack/compose/load/lines-by-name";
-import { isTree, mapValues } from "../../components/stack/compose/tree";
+import { joinLines } from "../../components/applications/stack/compose/load/lines-by-name";
+import { isTree, mapValues } from "../../components/applications/stack/compose/tree";
 import { pathBelow } from "../pulumi/config-path";
 import { isMounted, isParsed, isRaw, parsedLines, whyFileCannotStore, withLine, withValueAt } from "./places";
 import type { Values } from "./values";

@@ -1,12 +1,20 @@
 /** Writes a value into one place of a stack's settings, or removes it there. */
 import * as path from "node:path";
 
+import {
+  escaped,
+  parseEnvFile,
+  parseRawFile,
+} from "../../components/applications/stack/compose/load/env-file";
+import {
+  linesIn,
+  replaceLines,
+  withoutLines,
+} from "../../components/applications/stack/compose/load/env-lines";
+import { expandJsonLines } from "../../components/applications/stack/compose/load/lines-by-name";
+import { getOwnProperty } from "../../components/applications/stack/compose/tree";
+import type { Place } from "../../components/applications/stack/variable-sources";
 import { decodeText } from "../../components/common/text";
-import { escaped, parseEnvFile, parseRawFile } from "../../components/stack/compose/load/env-file";
-import { linesIn, replaceLines, withoutLines } from "../../components/stack/compose/load/env-lines";
-import { expandJsonLines } from "../../components/stack/compose/load/lines-by-name";
-import { getOwnProperty } from "../../components/stack/compose/tree";
-import type { Place } from "../../components/stack/variable-sources";
 import { CommandFailed } from "../common/process";
 import type { Values } from "./values";
 

@@ -1,6 +1,6 @@
 /** Decides which of a stack's `variables` are encrypted. */
+import { isOptional } from "../../components/applications/stack/compose/load/variables";
 import { isHostName } from "../../components/network/ingress";
-import { isOptional } from "../../components/stack/compose/load/variables";
 
 export const ADDRESS_VARIABLE = /HOST|UR[LI]|DSN|ORIGIN|DOMAIN|SERVER|ENDPOINT/i;
 /**

@@ -6,13 +6,13 @@ import {
   inspectCompose,
   type Merged,
   type Sources,
-} from "../../components/stack/compose/compose";
-import { hasErrorMarker } from "../../components/stack/compose/error-markers";
-import { type ComposeError, ErrorCollector } from "../../components/stack/compose/errors";
-import { COMMIT_VARIABLE, loadSources } from "../../components/stack/compose/load/sources";
-import { deployedName } from "../../components/stack/compose/translate/service-names";
-import { getOwnProperty, listOf, treeOf } from "../../components/stack/compose/tree";
-import { type Source, VariableSources } from "../../components/stack/variable-sources";
+} from "../../components/applications/stack/compose/compose";
+import { hasErrorMarker } from "../../components/applications/stack/compose/error-markers";
+import { type ComposeError, ErrorCollector } from "../../components/applications/stack/compose/errors";
+import { COMMIT_VARIABLE, loadSources } from "../../components/applications/stack/compose/load/sources";
+import { deployedName } from "../../components/applications/stack/compose/translate/service-names";
+import { getOwnProperty, listOf, treeOf } from "../../components/applications/stack/compose/tree";
+import { type Source, VariableSources } from "../../components/applications/stack/variable-sources";
 import { CommandFailed } from "../common/process";
 import { byName } from "./by-name";
 

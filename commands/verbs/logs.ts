@@ -1,6 +1,6 @@
 /** `logs`: prints the logs of services, and of the last runs of jobs. */
+import { JOB_LABEL } from "../../components/applications/stack/compose/translate/lifecycle";
 import { printable } from "../../components/common/advice";
-import { JOB_LABEL } from "../../components/stack/compose/translate/lifecycle";
 import { EXIT_PROBLEM, report } from "../common/print";
 import { CommandFailed } from "../common/process";
 import { stackOf } from "../inspect/facts";

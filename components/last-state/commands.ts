@@ -39,7 +39,7 @@ export interface LastStack {
 /** Returns the Docker stacks in a state, including those whose deployment has failed. */
 export function stacksIn(state: LastState): LastStack[] {
   return state.all<CommandOutputs>("Command").flatMap(({ urn, name: command, outputs }) => {
-    // Parses the delete command that stack/removal.ts generates.
+    // Parses the delete command that applications/stack/removal.ts generates.
     const [, name, volumes] = / bash -s (\S+) \d+ (keep|remove)-volumes /.exec(outputs.delete ?? "") ?? [];
     if (!name || !urn.includes(":SwarmStack$")) return [];
 

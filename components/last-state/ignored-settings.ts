@@ -1,6 +1,6 @@
 /**
  * Refuses the settings that a component would ignore, unless it already runs with them. The component lists those
- * settings in its output `ignoredSettings`. A `SwarmStack` has hazards instead: see stack/hazards.ts.
+ * settings in its output `ignoredSettings`. A `SwarmStack` has hazards instead: see applications/stack/hazards.ts.
  */
 import * as pulumi from "@pulumi/pulumi";
 

@@ -14,11 +14,11 @@ export interface Deployment {
   readonly redeploy?: string;
   readonly prune?: boolean;
   readonly origin?: Origin;
-  /** The IDs of the hazards that run: see stack/hazards.ts. LEGACY: versions up to 0.12.0 record none. */
+  /** The IDs of the hazards that run: see applications/stack/hazards.ts. LEGACY: versions up to 0.12.0 record none. */
   readonly hazards?: readonly string[];
   /** The `hazards` of all earlier deployments, to which a `rollback` may return. Absent if any of them recorded none. */
   readonly earlier_hazards?: readonly string[];
-  /** See stack/lost-env-files.ts. LEGACY: versions up to 0.12.0 record none. */
+  /** See applications/stack/lost-env-files.ts. LEGACY: versions up to 0.12.0 record none. */
   readonly env_sources?: readonly EnvSource[];
   /** The values of env files and of secret variables. */
   readonly hidden?: readonly string[];
@@ -53,7 +53,7 @@ export interface Attempts {
   readonly accepted?: readonly string[];
 }
 
-/** What Pulumi's state remembers of a stack's data. See stack/mounts.ts. */
+/** What Pulumi's state remembers of a stack's data. See applications/stack/mounts.ts. */
 export interface SavedMounts {
   /** The Docker stack's name in the swarm. */
   readonly stack: string;
@@ -71,7 +71,7 @@ export interface SavedMounts {
   readonly recovery?: SavedRecovery;
 }
 
-/** What the last deployment that was begun knew about a recovery or a restore. See stack/recovery.ts. */
+/** What the last deployment that was begun knew about a recovery or a restore. See applications/stack/recovery.ts. */
 export interface SavedRecovery {
   /** The value of `swarm.generation`, if the cluster is in the same program. */
   readonly generation?: number;
@@ -138,7 +138,7 @@ export async function historyOf(namePrefix: string, name: string): Promise<Stack
   const lastAttempt = ownMounts?.attempt ?? attemptInUpload(uploadedFor) ?? "#0";
   const deployedFor = state.byName<CommandOutputs>("Command").get(`${namePrefix}-stack-deploy`)?.triggers;
 
-  // The deploy Command's second trigger holds the settings of the last deployment: see stack/triggers.ts.
+  // The deploy Command's second trigger holds the settings of the last deployment: see applications/stack/triggers.ts.
   const settings = deployedFor?.[1] as { readonly versions?: { readonly folders?: object } } | undefined;
   const namesakes = lastStacks.filter(stack => stack.name === name);
   const lastStack = namesakes.find(stack => stack.namePrefix === namePrefix) ?? namesakes.at(0);

@@ -1,14 +1,14 @@
 /** Creates the ingress and the Docker stacks that the Pulumi stack's configuration declares. */
 import * as pulumi from "@pulumi/pulumi";
 
+import { SwarmIngress } from "../applications/ingress/swarm-ingress";
+import type { ServiceOutput } from "../applications/stack/deployment-result";
+import { configuredStacks } from "../applications/stack/setting-names";
+import { SwarmStack } from "../applications/stack/swarm-stack";
 import { describesChanges, log } from "../common/log";
 import { orLastValue } from "../common/skipped";
-import { SwarmIngress } from "../ingress/swarm-ingress";
 import { lastOutput } from "../last-state/outputs";
 import { hasUrl, urlAt } from "../network/ports";
-import type { ServiceOutput } from "../stack/deployment-result";
-import { configuredStacks } from "../stack/setting-names";
-import { SwarmStack } from "../stack/swarm-stack";
 import type { SwarmCluster } from "../swarm-cluster";
 import type { ClusterConfig } from "./config";
 import { savedValues } from "./saved-config";

@@ -7,14 +7,14 @@ import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { isMap, isNode, parseDocument, stringify, visit } from "yaml";
 
+import { NO_BREAK_SPACE } from "../applications/stack/compose/lookalikes";
+import { isTree, type Tree } from "../applications/stack/compose/tree";
 import { projectFile, stackFiles } from "../common/pulumi-stacks";
 import { Reading } from "../common/reading";
 import { readText } from "../common/text";
 import { isTypoOf, SYNONYMS } from "../common/typos";
 import type { IgnoredSetting } from "../last-state/ignored-settings";
 import { wasSettingInEffect } from "../last-state/settings-in-effect";
-import { NO_BREAK_SPACE } from "../stack/compose/lookalikes";
-import { isTree, type Tree } from "../stack/compose/tree";
 import { byNamespace, decodeValue } from "./settings";
 import { COMMON_KEYS, KEYS, PROJECT_OF_CLONE } from "./table";
 

@@ -4,13 +4,19 @@
  */
 import type * as pulumi from "@pulumi/pulumi";
 
+import type { SwarmIngressArgs } from "../applications/ingress/args";
+import type { SwarmStackArgs } from "../applications/stack/args";
+import {
+  type AddError,
+  getOwnProperty,
+  isTree,
+  mapValues,
+  type Tree,
+} from "../applications/stack/compose/tree";
+import { stackArgsFromConfig } from "../applications/stack/stored-by-name";
 import type { SwarmClusterArgs } from "../cluster/args";
 import { SSH_FROM } from "../cluster/table";
 import { Reading } from "../common/reading";
-import type { SwarmIngressArgs } from "../ingress/args";
-import type { SwarmStackArgs } from "../stack/args";
-import { type AddError, getOwnProperty, isTree, mapValues, type Tree } from "../stack/compose/tree";
-import { stackArgsFromConfig } from "../stack/stored-by-name";
 import { COMMON_KEYS, KEYS } from "./table";
 
 /** The keys of the configuration that are no arguments of the cluster. */

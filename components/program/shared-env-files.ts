@@ -4,10 +4,10 @@ import * as path from "node:path";
 
 import * as pulumi from "@pulumi/pulumi";
 
+import { isTree, mapValues } from "../applications/stack/compose/tree";
+import { VariableSources } from "../applications/stack/variable-sources";
 import { isCommitted } from "../common/git";
 import { stackFiles } from "../common/pulumi-stacks";
-import { isTree, mapValues } from "../stack/compose/tree";
-import { VariableSources } from "../stack/variable-sources";
 import { savedConfig, SavedValue } from "./saved-config";
 import { readSettings } from "./settings";
 

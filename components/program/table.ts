@@ -1,8 +1,8 @@
 /** Declares the keys of the configuration that `swarmFromConfig` reads. */
+import { INGRESS } from "../applications/ingress/args";
+import { STACK } from "../applications/stack/args";
 import { CLUSTER } from "../cluster/table";
 import { keys, names, string, type Table } from "../common/kinds";
-import { INGRESS } from "../ingress/args";
-import { STACK } from "../stack/args";
 
 /** The `name` in this repository's Pulumi.yaml. */
 export const PROJECT_OF_CLONE = "digitalocean-swarm";

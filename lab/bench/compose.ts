@@ -4,7 +4,7 @@ import * as path from "node:path";
 
 import execa from "execa";
 
-import { readCompose } from "../../components/stack/compose/compose";
+import { readCompose } from "../../components/applications/stack/compose/compose";
 import { markdownTable, spread } from "./table";
 
 const RUNS = 5;

@@ -2,7 +2,7 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
-import { Hasher } from "../../components/stack/build/hash";
+import { Hasher } from "../../components/applications/stack/build/hash";
 import { markdownTable, spread } from "./table";
 
 const [FOLDERS, FILES_IN_EACH, RUNS] = [1000, 50, 5];

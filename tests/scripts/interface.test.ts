@@ -18,7 +18,7 @@ import { VOLUME_BACKUPS } from "../unit/helpers/invalid-arguments/backup-cases";
 import { FakeHost, SCRIPTS } from "./helpers/fake-host";
 
 const TEXT = `it's $HOME "x" \`y\` \\ \\n \n\u2028ü`;
-/** The steps of a cluster. Those of a stack are tested by tests/unit/stack/swarm-stack.test.ts and its scenarios. */
+/** The steps of a cluster. Those of a stack are tested by tests/unit/applications/stack/swarm-stack.test.ts and its scenarios. */
 const files = readdirSync(SCRIPTS).filter(file => /(?<!-stack)\.(sh|py)$/.test(file));
 const NAMES = files.map(file => path.parse(file).name);
 const read = (file: string) => readFileSync(path.join(SCRIPTS, file), "utf8");

@@ -10,12 +10,12 @@ import {
 import type { SwarmView } from "../../commands/inspect/swarm";
 import type { Cluster } from "../../commands/pulumi/cluster";
 import { checkUrls } from "../../commands/verbs/status/urls";
+import { checkoutWarnings } from "../../components/applications/stack/preview/checkout";
+import { type LiveRelease, liveRelease } from "../../components/applications/stack/preview/live";
 import * as git from "../../components/common/git";
 import * as lastStacks from "../../components/last-state/stacks";
 import * as urlCheck from "../../components/network/url-check";
 import * as ssh from "../../components/ssh/remote-program";
-import { checkoutWarnings } from "../../components/stack/preview/checkout";
-import { type LiveRelease, liveRelease } from "../../components/stack/preview/live";
 import * as mocked from "../../components/surroundings/mocked";
 import { startRecording } from "../unit/helpers/mocks";
 import { recordsOf, SAMPLED_COMMITS } from "./samples";

@@ -4,9 +4,9 @@ import * as path from "node:path";
 import * as pulumiCli from "../../commands/pulumi/cli";
 import { ConfigFile } from "../../commands/pulumi/config-file";
 import { configuredStacks } from "../../commands/verbs/env/stacks";
+import { readCompose } from "../../components/applications/stack/compose/compose";
+import { mapValues } from "../../components/applications/stack/compose/tree";
 import { readConfig } from "../../components/program/config";
-import { readCompose } from "../../components/stack/compose/compose";
-import { mapValues } from "../../components/stack/compose/tree";
 import { configure } from "../unit/helpers/stack-config";
 import { readSample, SAMPLE_STACK, SAMPLED_COMMITS, SAMPLES } from "./samples";
 

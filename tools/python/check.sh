@@ -16,6 +16,12 @@ if [[ ${1-} == --format ]]; then
 fi
 files 'nodes-program/src/*.py' | xargs pyflakes
 PYTHONPATH=nodes-program/src lint-imports --config $CONFIG --no-cache
+# import-linter sees only packages, so this checks the scripts that are not in a package.
+if files ':(glob)nodes-program/src/*.py' ':!*/deploy-stack.py' ':!*/preview-stack.py' |
+  xargs grep --line-number --extended-regexp '^\s*(from|import) deploy\b'; then
+  echo "Only the scripts of a stack may import the package deploy." >&2
+  exit 1
+fi
 checked '*.py' | xargs -r ruff check --quiet --config $CONFIG
 checked '*.py' | xargs -r ruff format --quiet --config $CONFIG --diff
 checked 'nodes-program/src/*.py' | xargs -r mypy --config-file $CONFIG --no-error-summary

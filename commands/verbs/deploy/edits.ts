@@ -3,9 +3,9 @@ import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, type Stats, statSync } from "node:fs";
 import * as path from "node:path";
 
-import { entriesOf, ignoreFileOf } from "../../../components/stack/build/context";
-import { InvalidPattern } from "../../../components/stack/build/dockerignore";
-import { briefly } from "../../../components/stack/preview/brief";
+import { entriesOf, ignoreFileOf } from "../../../components/applications/stack/build/context";
+import { InvalidPattern } from "../../../components/applications/stack/build/dockerignore";
+import { briefly } from "../../../components/applications/stack/preview/brief";
 import type { RunRecord } from "./run-record";
 
 const MAX_LISTED_FILES = 3;

@@ -6,7 +6,7 @@ import {
   hasCommit,
   isCommitHash,
   missingCommitWarning,
-} from "../../../components/stack/preview/checkout";
+} from "../../../components/applications/stack/preview/checkout";
 import { CommandFailed } from "../../common/process";
 import { parse, pulumi, type Source } from "../../pulumi/cli";
 import type { RunRecord } from "./run-record";

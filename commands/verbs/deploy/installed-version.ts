@@ -1,9 +1,9 @@
 /** Notices a `git pull` that has upgraded this package, and that no `npm ci` has followed. */
 import * as path from "node:path";
 
+import { treeOf } from "../../../components/applications/stack/compose/tree";
 import { projectFile } from "../../../components/common/pulumi-stacks";
 import { readText } from "../../../components/common/text";
-import { treeOf } from "../../../components/stack/compose/tree";
 import { MANIFEST } from "../../common/package";
 
 const LOCK_FILE = "package-lock.json";

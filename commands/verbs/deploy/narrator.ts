@@ -1,6 +1,8 @@
 /** Decides what `deploy` prints for each event of one run of Pulumi. */
 import type { DiagnosticEvent, EngineEvent, StepEventMetadata } from "@pulumi/pulumi/automation";
 
+import { briefly } from "../../../components/applications/stack/preview/brief";
+import { liveCommitIn } from "../../../components/applications/stack/preview/checkout";
 import { addStackFlag } from "../../../components/common/advice";
 import { PHRASES } from "../../../components/common/masking";
 import {
@@ -10,8 +12,6 @@ import {
   messagesIn,
   parseMessage,
 } from "../../../components/common/messages";
-import { briefly } from "../../../components/stack/preview/brief";
-import { liveCommitIn } from "../../../components/stack/preview/checkout";
 import { announcedStack, announceStack } from "../../common/print";
 import type { Listener } from "./engine";
 import { ProviderAdvice } from "./provider-advice";

@@ -1,6 +1,6 @@
 /** Compares the outputs of a `Swarm` before and after an update, and says what has happened to its nodes. */
+import { briefly } from "../../../components/applications/stack/preview/brief";
 import type { NodeOutput } from "../../../components/nodes/node";
-import { briefly } from "../../../components/stack/preview/brief";
 
 type Node = Pick<NodeOutput, "name" | "pool" | "hostname" | "nodeId">;
 

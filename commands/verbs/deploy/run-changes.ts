@@ -1,7 +1,7 @@
 /** Follows what an update changes besides the releases of its stacks, and words those changes for the last line. */
 import type { EngineEvent, StepEventMetadata } from "@pulumi/pulumi/automation";
 
-import { briefly } from "../../../components/stack/preview/brief";
+import { briefly } from "../../../components/applications/stack/preview/brief";
 import { compareNodes, describeFirstNodes, type Outputs } from "./node-changes";
 import {
   isDeployment,

@@ -3,10 +3,10 @@ import { writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 
+import { escaped, parseEnvFile } from "../../../components/applications/stack/compose/load/env-file";
+import { interpolate } from "../../../components/applications/stack/compose/load/variables";
 import { readText } from "../../../components/common/text";
 import { PrivateFolder } from "../../../components/ssh/private-folder";
-import { escaped, parseEnvFile } from "../../../components/stack/compose/load/env-file";
-import { interpolate } from "../../../components/stack/compose/load/variables";
 import { report } from "../../common/print";
 import { CommandFailed, runInTerminal } from "../../common/process";
 import { prompt } from "../../common/prompt";

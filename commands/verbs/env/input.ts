@@ -1,6 +1,6 @@
 /** Prompts for a value and its services, or reads the value from stdin. */
+import { deployedName } from "../../../components/applications/stack/compose/translate/service-names";
 import { decodeText } from "../../../components/common/text";
-import { deployedName } from "../../../components/stack/compose/translate/service-names";
 import { report } from "../../common/print";
 import { CommandFailed } from "../../common/process";
 import { prompt } from "../../common/prompt";

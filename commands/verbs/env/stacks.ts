@@ -2,11 +2,17 @@
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 
+import { type ComposeError, ErrorCollector } from "../../../components/applications/stack/compose/errors";
+import { loadSources, type Sources } from "../../../components/applications/stack/compose/load/sources";
+import { HIDDEN } from "../../../components/applications/stack/compose/load/variables";
+import {
+  getOwnProperty,
+  isTree,
+  mapValues,
+  type Tree,
+  treeOf,
+} from "../../../components/applications/stack/compose/tree";
 import { decodeValue, readSettings } from "../../../components/program/settings";
-import { type ComposeError, ErrorCollector } from "../../../components/stack/compose/errors";
-import { loadSources, type Sources } from "../../../components/stack/compose/load/sources";
-import { HIDDEN } from "../../../components/stack/compose/load/variables";
-import { getOwnProperty, isTree, mapValues, type Tree, treeOf } from "../../../components/stack/compose/tree";
 import { report } from "../../common/print";
 import { CommandFailed, messageOf } from "../../common/process";
 import { promptIfPassphraseMissing, type Source } from "../../pulumi/cli";

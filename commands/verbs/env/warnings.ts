@@ -1,5 +1,5 @@
 /** Warns of changes to a password that would lock the application out. */
-import { isOptional } from "../../../components/stack/compose/load/variables";
+import { isOptional } from "../../../components/applications/stack/compose/load/variables";
 import type { Entry, Values } from "../../values/values";
 
 /** A shorter value may occur in another one by chance. */

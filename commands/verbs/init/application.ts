@@ -1,11 +1,11 @@
 /** Turns the application's compose files into a stack for production. */
 import * as path from "node:path";
 
-import { whyNoBuildx } from "../../../components/stack/build/buildx";
-import { isEnvFile } from "../../../components/stack/compose/load/env-file";
-import { linesIn } from "../../../components/stack/compose/load/env-lines";
-import { isFile } from "../../../components/stack/compose/load/files";
-import { isInside } from "../../../components/stack/compose/translate/folders";
+import { whyNoBuildx } from "../../../components/applications/stack/build/buildx";
+import { isEnvFile } from "../../../components/applications/stack/compose/load/env-file";
+import { linesIn } from "../../../components/applications/stack/compose/load/env-lines";
+import { isFile } from "../../../components/applications/stack/compose/load/files";
+import { isInside } from "../../../components/applications/stack/compose/translate/folders";
 import { run } from "../../common/process";
 import { requireValid } from "./checks";
 import { promptForFiles } from "./compose-files";

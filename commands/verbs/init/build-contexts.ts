@@ -2,10 +2,14 @@
 import { appendFileSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 
-import { ignoreFileOf, isIgnored } from "../../../components/stack/build/context";
-import { destinationsOf, isNamedInDockerfile, type Stage } from "../../../components/stack/build/dockerfile";
-import { lineFor } from "../../../components/stack/build/dockerignore";
-import { isInside, unlessUnreadable } from "../../../components/stack/compose/translate/folders";
+import { ignoreFileOf, isIgnored } from "../../../components/applications/stack/build/context";
+import {
+  destinationsOf,
+  isNamedInDockerfile,
+  type Stage,
+} from "../../../components/applications/stack/build/dockerfile";
+import { lineFor } from "../../../components/applications/stack/build/dockerignore";
+import { isInside, unlessUnreadable } from "../../../components/applications/stack/compose/translate/folders";
 import type { Draft } from "./draft/draft";
 import { namesOf } from "./draft/suggestion";
 import { textOf } from "./local-files";

@@ -1,22 +1,25 @@
 /** Says what `pulumi up` would say about a draft, before anything is billed. */
 import * as path from "node:path";
 
+import { checkBuilds } from "../../../components/applications/stack/build/images";
+import { secretArgumentHazards } from "../../../components/applications/stack/build/known-secrets";
+import { readCompose } from "../../../components/applications/stack/compose/compose";
+import type { ComposeError } from "../../../components/applications/stack/compose/errors";
+import { within } from "../../../components/applications/stack/compose/load/disk";
+import { isEnvFile } from "../../../components/applications/stack/compose/load/env-file";
+import { HIDDEN, referencedNames } from "../../../components/applications/stack/compose/load/variables";
+import {
+  displayPathOf,
+  isLocal,
+} from "../../../components/applications/stack/compose/translate/folder-kinds";
+import { REMOVE_SOURCE } from "../../../components/applications/stack/compose/translate/source-mounts";
+import { listOf, mapValues, treeOf } from "../../../components/applications/stack/compose/tree";
+import { samplesIn } from "../../../components/applications/stack/compose/weak-secrets";
+import { describeFolders } from "../../../components/applications/stack/folders";
+import { warningsOf } from "../../../components/applications/stack/hazard";
+import { closedPortWarnings, reservedPortErrors } from "../../../components/applications/stack/ports";
 import type { ValidationError } from "../../../components/common/errors";
 import { swarmPorts } from "../../../components/network/ports";
-import { checkBuilds } from "../../../components/stack/build/images";
-import { secretArgumentHazards } from "../../../components/stack/build/known-secrets";
-import { readCompose } from "../../../components/stack/compose/compose";
-import type { ComposeError } from "../../../components/stack/compose/errors";
-import { within } from "../../../components/stack/compose/load/disk";
-import { isEnvFile } from "../../../components/stack/compose/load/env-file";
-import { HIDDEN, referencedNames } from "../../../components/stack/compose/load/variables";
-import { displayPathOf, isLocal } from "../../../components/stack/compose/translate/folder-kinds";
-import { REMOVE_SOURCE } from "../../../components/stack/compose/translate/source-mounts";
-import { listOf, mapValues, treeOf } from "../../../components/stack/compose/tree";
-import { samplesIn } from "../../../components/stack/compose/weak-secrets";
-import { describeFolders } from "../../../components/stack/folders";
-import { warningsOf } from "../../../components/stack/hazard";
-import { closedPortWarnings, reservedPortErrors } from "../../../components/stack/ports";
 import { mayBePublic } from "../../values/secrecy";
 import type { Draft } from "./draft/draft";
 import { displayPath } from "./local-files";

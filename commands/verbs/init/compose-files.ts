@@ -2,9 +2,9 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 
-import { inspectCompose } from "../../../components/stack/compose/compose";
-import { isFile, overridesBeside } from "../../../components/stack/compose/load/files";
-import { getOwnProperty, listOf, treeOf } from "../../../components/stack/compose/tree";
+import { inspectCompose } from "../../../components/applications/stack/compose/compose";
+import { isFile, overridesBeside } from "../../../components/applications/stack/compose/load/files";
+import { getOwnProperty, listOf, treeOf } from "../../../components/applications/stack/compose/tree";
 import { offerComposeFile } from "./dockerfile";
 import type { ComposeFiles } from "./draft/draft";
 import { COMPOSE_FOLDER, DEVELOPMENT, PRODUCTION } from "./guesses";

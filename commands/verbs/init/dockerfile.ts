@@ -4,8 +4,8 @@ import * as path from "node:path";
 
 import { stringify } from "yaml";
 
-import { isFile } from "../../../components/stack/compose/load/files";
-import { hasCode } from "../../../components/stack/compose/translate/folders";
+import { isFile } from "../../../components/applications/stack/compose/load/files";
+import { hasCode } from "../../../components/applications/stack/compose/translate/folders";
 import type { ComposeFiles } from "./draft/draft";
 import { literal } from "./draft/override";
 import { readView, type ServiceView } from "./draft/view";

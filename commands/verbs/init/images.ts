@@ -1,10 +1,10 @@
 /** Asks where built images go, and for the logins with which the droplet pulls private images. */
+import { repositoryErrors } from "../../../components/applications/stack/build/images";
+import { storeErrors } from "../../../components/applications/stack/build/upload";
+import type { Compose } from "../../../components/applications/stack/compose/compose";
+import { reservedPortErrors } from "../../../components/applications/stack/ports";
 import type { ValidationError } from "../../../components/common/errors";
 import { CLUSTER_REPOSITORY, STORE_PORT } from "../../../components/common/image-store";
-import { repositoryErrors } from "../../../components/stack/build/images";
-import { storeErrors } from "../../../components/stack/build/upload";
-import type { Compose } from "../../../components/stack/compose/compose";
-import { reservedPortErrors } from "../../../components/stack/ports";
 import { messageOf, run } from "../../common/process";
 import { type Questions, refuse, say, warn } from "./questions";
 import { DOCKER_HUB, type Login, mayPull, type Repository, repositoryOf } from "./registry";

@@ -3,11 +3,14 @@ import { isUtf8 } from "node:buffer";
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
 
+import { ErrorCollector } from "../../../components/applications/stack/compose/errors";
+import { MAX_FILE_BYTES } from "../../../components/applications/stack/compose/limits";
+import { Disk } from "../../../components/applications/stack/compose/load/disk";
+import {
+  CODE_FILE,
+  unlessUnreadable,
+} from "../../../components/applications/stack/compose/translate/folders";
 import { git, gitFiles } from "../../../components/common/git";
-import { ErrorCollector } from "../../../components/stack/compose/errors";
-import { MAX_FILE_BYTES } from "../../../components/stack/compose/limits";
-import { Disk } from "../../../components/stack/compose/load/disk";
-import { CODE_FILE, unlessUnreadable } from "../../../components/stack/compose/translate/folders";
 import { DEPENDENCY_FOLDER, DEVELOPMENT } from "./guesses";
 
 const disk = () => new Disk(new ErrorCollector(), false);

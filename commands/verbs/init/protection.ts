@@ -1,7 +1,7 @@
 /** Offers volume backups, deletion protection and alerts. The cluster's own validation checks the answers. */
+import type { Compose } from "../../../components/applications/stack/compose/compose";
+import { listOf, treeOf } from "../../../components/applications/stack/compose/tree";
 import { Reader } from "../../../components/common/reader";
-import type { Compose } from "../../../components/stack/compose/compose";
-import { listOf, treeOf } from "../../../components/stack/compose/tree";
 import { resolveAlerts } from "../../../components/swarm/alerts";
 import {
   AWS_GLOBAL,

@@ -1,10 +1,13 @@
 /** Asks which folders of a service's code need a volume, and which of its volumes only have the image's files. */
 import * as path from "node:path";
 
-import { isFile } from "../../../components/stack/compose/load/files";
-import { DATABASE_FILE, isNamedLikeData } from "../../../components/stack/compose/translate/folder-kinds";
-import { hasCode, isInside } from "../../../components/stack/compose/translate/folders";
-import { sourceMountsOf } from "../../../components/stack/compose/translate/source-mounts";
+import { isFile } from "../../../components/applications/stack/compose/load/files";
+import {
+  DATABASE_FILE,
+  isNamedLikeData,
+} from "../../../components/applications/stack/compose/translate/folder-kinds";
+import { hasCode, isInside } from "../../../components/applications/stack/compose/translate/folders";
+import { sourceMountsOf } from "../../../components/applications/stack/compose/translate/source-mounts";
 import type { Draft } from "./draft/draft";
 import { type Change, namesOf, type Suggestion, titleOf } from "./draft/suggestion";
 import { apply } from "./draft/verify";

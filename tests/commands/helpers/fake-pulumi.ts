@@ -9,7 +9,7 @@ import { parseArgs } from "node:util";
 
 import { type Document, parseDocument } from "yaml";
 
-import { isTree, mapValues } from "../../../components/stack/compose/tree";
+import { isTree, mapValues } from "../../../components/applications/stack/compose/tree";
 import { FakePrograms } from "./fake-programs";
 
 const scriptFor = (port: number) => `IFS= read -rd '' input

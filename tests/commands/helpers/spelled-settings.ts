@@ -1,8 +1,8 @@
 /** Makes up settings of the right types for a table, each in one of the spellings that users may write. */
 import fc from "fast-check";
 
+import { mapValues, type Tree } from "../../../components/applications/stack/compose/tree";
 import type { Argument, Table } from "../../../components/common/kinds";
-import { mapValues, type Tree } from "../../../components/stack/compose/tree";
 
 interface Spelled<Value = unknown> {
   readonly written: Value;

@@ -5,9 +5,9 @@ import * as path from "node:path";
 
 import { toConfigFormat } from "../../../commands/values/layout";
 import { Values } from "../../../commands/values/values";
-import { readCompose, type Sources } from "../../../components/stack/compose/compose";
-import { mapValues } from "../../../components/stack/compose/tree";
-import { stackArgsFromConfig } from "../../../components/stack/stored-by-name";
+import { readCompose, type Sources } from "../../../components/applications/stack/compose/compose";
+import { mapValues } from "../../../components/applications/stack/compose/tree";
+import { stackArgsFromConfig } from "../../../components/applications/stack/stored-by-name";
 import { save } from "../../unit/helpers/compose/folder";
 
 let folder: string;

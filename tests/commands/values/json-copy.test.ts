@@ -1,6 +1,6 @@
 /** Reads the JSON that `pulumi config get` prints for a stored env file, after `pulumi config set` has stored it. */
 import { setValue } from "../../../commands/values/change";
-import { joinLines } from "../../../components/stack/compose/load/lines-by-name";
+import { joinLines } from "../../../components/applications/stack/compose/load/lines-by-name";
 import { deployedWith, stackWith } from "../helpers/stack-folder";
 
 const LINES = { A_URL: "A_URL=db://${KEY}", KEY: 'KEY="hunter2}"', SIZE: "SIZE=1" };

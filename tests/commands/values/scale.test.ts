@@ -1,7 +1,7 @@
 import { setValue } from "../../../commands/values/change";
 import { Values } from "../../../commands/values/values";
 import { groupsOf } from "../../../commands/verbs/env/groups";
-import { Disk } from "../../../components/stack/compose/load/disk";
+import { Disk } from "../../../components/applications/stack/compose/load/disk";
 import { save } from "../../unit/helpers/compose/folder";
 import { inStack, stackWith } from "../helpers/stack-folder";
 

@@ -9,9 +9,9 @@ import type { Values } from "../../../commands/values/values";
 import { editValues } from "../../../commands/verbs/env/edit";
 import { groupsOf } from "../../../commands/verbs/env/groups";
 import { warningsOf } from "../../../commands/verbs/env/warnings";
-import { readCompose } from "../../../components/stack/compose/compose";
-import { parseEnvFile, valuesOf } from "../../../components/stack/compose/load/env-file";
-import { stackArgsFromConfig } from "../../../components/stack/stored-by-name";
+import { readCompose } from "../../../components/applications/stack/compose/compose";
+import { parseEnvFile, valuesOf } from "../../../components/applications/stack/compose/load/env-file";
+import { stackArgsFromConfig } from "../../../components/applications/stack/stored-by-name";
 import { sampling } from "../../sampling";
 import { deployedWith, inStack, stackWith } from "../helpers/stack-folder";
 

@@ -1,4 +1,4 @@
-import { SERVICE_KEYS } from "../../../components/stack/compose/table";
+import { SERVICE_KEYS } from "../../../components/applications/stack/compose/table";
 import { CHANGES, SERVICE_VALUES } from "../../stack-changes";
 import { swarmWith } from "../helpers/data-host";
 import { deploy } from "../helpers/fake-stacks";

@@ -10,8 +10,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import execa from "execa";
 
-import { proxyFile } from "../../../components/ingress/proxy";
-import type { ProxySettings } from "../../../components/ingress/traefik";
+import { proxyFile } from "../../../components/applications/ingress/proxy";
+import type { ProxySettings } from "../../../components/applications/ingress/traefik";
 
 export const HOST = "shop.example.org";
 const LOOPBACK = "127.0.0.1";

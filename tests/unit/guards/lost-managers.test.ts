@@ -1,5 +1,5 @@
-import { readCompose } from "../../../components/stack/compose/compose";
-import { mountsOf } from "../../../components/stack/mounts";
+import { readCompose } from "../../../components/applications/stack/compose/compose";
+import { mountsOf } from "../../../components/applications/stack/mounts";
 import { ONE_NODE, sharedCluster } from "../helpers/cluster";
 import { after, dropletsOf, guarded } from "../helpers/next-up";
 

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import * as path from "node:path";
 
 import { SwarmCluster, type SwarmClusterArgs, SwarmStack, type SwarmStackArgs } from "../../../components";
+import * as buildx from "../../../components/applications/stack/build/buildx";
 import * as errors from "../../../components/common/errors";
-import * as buildx from "../../../components/stack/build/buildx";
 import { commitAll, gitIn } from "../../checkout";
 import { CLUSTER, ONE_NODE } from "./cluster";
 import { type Contents, save } from "./compose/folder";

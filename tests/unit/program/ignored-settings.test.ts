@@ -6,11 +6,11 @@ import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
 
+import type { Tree } from "../../../components/applications/stack/compose/tree";
 import { stackFiles } from "../../../components/common/pulumi-stacks";
 import { readConfig } from "../../../components/program/config";
 import { swarmFromConfig } from "../../../components/program/from-config";
 import { findIgnoredSettings } from "../../../components/program/ignored-settings";
-import type { Tree } from "../../../components/stack/compose/tree";
 import { waitForProgram } from "../../../components/testing";
 import { save } from "../helpers/compose/folder";
 import { type Recording, startRecording } from "../helpers/mocks";

@@ -1,6 +1,6 @@
 /** Gives settings a new value where they are defined, so that precedence and references between variables stay. */
+import { linesIn, quoted, unquoted } from "../../../../components/applications/stack/compose/load/env-lines";
 import { isCommitted } from "../../../../components/common/git";
-import { linesIn, quoted, unquoted } from "../../../../components/stack/compose/load/env-lines";
 import type { Draft } from "./draft";
 import { containerEnvFilesOf } from "./env-files";
 import { labelOf, type Setting, settingsOf } from "./settings";

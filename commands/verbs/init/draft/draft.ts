@@ -1,9 +1,9 @@
 /** The stack that `init` is about to write: the user's compose files, and the accepted changes. It is immutable. */
 import * as path from "node:path";
 
-import type { Sources } from "../../../../components/stack/compose/compose";
-import { replaceLines } from "../../../../components/stack/compose/load/env-lines";
-import { folderOf, isFile } from "../../../../components/stack/compose/load/files";
+import type { Sources } from "../../../../components/applications/stack/compose/compose";
+import { replaceLines } from "../../../../components/applications/stack/compose/load/env-lines";
+import { folderOf, isFile } from "../../../../components/applications/stack/compose/load/files";
 import { withSingleDefinitions } from "../../../values/layout";
 import { Values } from "../../../values/values";
 import { exactTextOf, textOf } from "../local-files";

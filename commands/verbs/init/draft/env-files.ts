@@ -1,12 +1,15 @@
 /** Lists the env files that Compose reads for a service, and those that its application can open itself. */
 import * as path from "node:path";
 
-import { destinationsOf } from "../../../../components/stack/build/dockerfile";
-import { within } from "../../../../components/stack/compose/load/disk";
-import { isEnvFile } from "../../../../components/stack/compose/load/env-file";
-import { isLocal, type Mount } from "../../../../components/stack/compose/translate/folder-kinds";
-import { sourceMountsOf } from "../../../../components/stack/compose/translate/source-mounts";
-import { getOwnProperty } from "../../../../components/stack/compose/tree";
+import { destinationsOf } from "../../../../components/applications/stack/build/dockerfile";
+import { within } from "../../../../components/applications/stack/compose/load/disk";
+import { isEnvFile } from "../../../../components/applications/stack/compose/load/env-file";
+import {
+  isLocal,
+  type Mount,
+} from "../../../../components/applications/stack/compose/translate/folder-kinds";
+import { sourceMountsOf } from "../../../../components/applications/stack/compose/translate/source-mounts";
+import { getOwnProperty } from "../../../../components/applications/stack/compose/tree";
 import { LOADED_FILES } from "../guesses";
 import { pathsIn } from "../local-files";
 import type { Draft } from "./draft";

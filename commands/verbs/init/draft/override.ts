@@ -3,7 +3,7 @@ import * as path from "node:path";
 
 import { stringify } from "yaml";
 
-import { keyOf, type Mount } from "../../../../components/stack/compose/translate/folder-kinds";
+import { keyOf, type Mount } from "../../../../components/applications/stack/compose/translate/folder-kinds";
 import {
   type Change,
   type Keys,

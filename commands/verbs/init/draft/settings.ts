@@ -1,10 +1,13 @@
 /** Lists the values that the services get, and where each comes from. */
 import * as path from "node:path";
 
-import { hasErrorMarker } from "../../../../components/stack/compose/error-markers";
-import { linesIn, unquoted } from "../../../../components/stack/compose/load/env-lines";
-import { onlyVariable, referencedNames } from "../../../../components/stack/compose/load/variables";
-import { getOwnProperty, treeOf } from "../../../../components/stack/compose/tree";
+import { hasErrorMarker } from "../../../../components/applications/stack/compose/error-markers";
+import { linesIn, unquoted } from "../../../../components/applications/stack/compose/load/env-lines";
+import {
+  onlyVariable,
+  referencedNames,
+} from "../../../../components/applications/stack/compose/load/variables";
+import { getOwnProperty, treeOf } from "../../../../components/applications/stack/compose/tree";
 import { LOADED_FILES } from "../guesses";
 import type { Draft } from "./draft";
 import { containerEnvFilesOf, declaredEnvFilesOf } from "./env-files";

@@ -1,6 +1,6 @@
 /** What `init` finds and changes, as data. */
-import type { Mount } from "../../../../components/stack/compose/translate/folder-kinds";
-import { type Port, portText } from "../../../../components/stack/compose/translate/ports";
+import type { Mount } from "../../../../components/applications/stack/compose/translate/folder-kinds";
+import { type Port, portText } from "../../../../components/applications/stack/compose/translate/ports";
 
 export { type Port, portText };
 

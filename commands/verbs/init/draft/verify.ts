@@ -2,12 +2,12 @@
  * Checks that `init` changes only what it shows: each service's values, mounts and ports must equal the original's,
  * except for the listed changes. Both sides are read by the deployment's own parser.
  */
-import { hasErrorMarker } from "../../../../components/stack/compose/error-markers";
-import { linesIn, replaceLines } from "../../../../components/stack/compose/load/env-lines";
-import { isFile } from "../../../../components/stack/compose/load/files";
-import type { Mount } from "../../../../components/stack/compose/translate/folder-kinds";
-import { deployedName } from "../../../../components/stack/compose/translate/service-names";
-import { getOwnProperty } from "../../../../components/stack/compose/tree";
+import { hasErrorMarker } from "../../../../components/applications/stack/compose/error-markers";
+import { linesIn, replaceLines } from "../../../../components/applications/stack/compose/load/env-lines";
+import { isFile } from "../../../../components/applications/stack/compose/load/files";
+import type { Mount } from "../../../../components/applications/stack/compose/translate/folder-kinds";
+import { deployedName } from "../../../../components/applications/stack/compose/translate/service-names";
+import { getOwnProperty } from "../../../../components/applications/stack/compose/tree";
 import { displayPath, exactTextOf, textOf } from "../local-files";
 import { refuse } from "../questions";
 import type { Draft } from "./draft";

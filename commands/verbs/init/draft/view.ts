@@ -1,19 +1,19 @@
 /** Reads a draft as a deployment would. */
 import * as path from "node:path";
 
-import { imageOf, type Stage } from "../../../../components/stack/build/dockerfile";
+import { imageOf, type Stage } from "../../../../components/applications/stack/build/dockerfile";
 import {
   type Compose,
   inspectCompose,
   type Merged,
   type Sources,
-} from "../../../../components/stack/compose/compose";
-import { uninterpolated } from "../../../../components/stack/compose/load/uninterpolated";
-import type { Service } from "../../../../components/stack/compose/table";
-import type { Build } from "../../../../components/stack/compose/translate/builds";
-import { deployedName } from "../../../../components/stack/compose/translate/service-names";
-import { buildFor } from "../../../../components/stack/compose/translate/source-mounts";
-import { type Tree, treeOf } from "../../../../components/stack/compose/tree";
+} from "../../../../components/applications/stack/compose/compose";
+import { uninterpolated } from "../../../../components/applications/stack/compose/load/uninterpolated";
+import type { Service } from "../../../../components/applications/stack/compose/table";
+import type { Build } from "../../../../components/applications/stack/compose/translate/builds";
+import { deployedName } from "../../../../components/applications/stack/compose/translate/service-names";
+import { buildFor } from "../../../../components/applications/stack/compose/translate/source-mounts";
+import { type Tree, treeOf } from "../../../../components/applications/stack/compose/tree";
 import { refuse } from "../questions";
 import type { Keys } from "./suggestion";
 

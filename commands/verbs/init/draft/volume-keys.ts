@@ -1,5 +1,5 @@
 /** Names the volumes that `init` adds. */
-import { keyOf } from "../../../../components/stack/compose/translate/folder-kinds";
+import { keyOf } from "../../../../components/applications/stack/compose/translate/folder-kinds";
 
 /**
  * Returns a different key for each folder, even for `data` and `.data`. A key that is in use gets the suffix `-files`.

@@ -1,6 +1,6 @@
 /** Finds Dockerfiles and build stages for development, and their counterparts for production. */
-import { imageOf, type Stage, stagesOf } from "../../../../components/stack/build/dockerfile";
-import type { Build } from "../../../../components/stack/compose/translate/builds";
+import { imageOf, type Stage, stagesOf } from "../../../../components/applications/stack/build/dockerfile";
+import type { Build } from "../../../../components/applications/stack/compose/translate/builds";
 import type { Draft } from "../draft/draft";
 import { literal } from "../draft/override";
 import type { Change, Suggestion } from "../draft/suggestion";

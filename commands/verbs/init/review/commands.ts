@@ -1,8 +1,8 @@
 /** Finds commands that start an application for development. */
 import * as path from "node:path";
 
-import { isFile } from "../../../../components/stack/compose/load/files";
-import { isInside } from "../../../../components/stack/compose/translate/folders";
+import { isFile } from "../../../../components/applications/stack/compose/load/files";
+import { isInside } from "../../../../components/applications/stack/compose/translate/folders";
 import type { Draft } from "../draft/draft";
 import type { Suggestion } from "../draft/suggestion";
 import type { ServiceView } from "../draft/view";

@@ -1,13 +1,19 @@
 /** Finds the files with secrets that the builds would copy into images, which a deployment refuses. */
 import * as path from "node:path";
 
-import { entriesOf } from "../../../../components/stack/build/context";
-import { isNamedInDockerfile } from "../../../../components/stack/build/dockerfile";
-import { InvalidPattern } from "../../../../components/stack/build/dockerignore";
-import { copiedSecretHazards, copiedSecretsOf } from "../../../../components/stack/build/known-secrets";
-import type { Build } from "../../../../components/stack/compose/translate/builds";
-import { isInside, unlessUnreadable } from "../../../../components/stack/compose/translate/folders";
-import type { Hazard } from "../../../../components/stack/hazard";
+import { entriesOf } from "../../../../components/applications/stack/build/context";
+import { isNamedInDockerfile } from "../../../../components/applications/stack/build/dockerfile";
+import { InvalidPattern } from "../../../../components/applications/stack/build/dockerignore";
+import {
+  copiedSecretHazards,
+  copiedSecretsOf,
+} from "../../../../components/applications/stack/build/known-secrets";
+import type { Build } from "../../../../components/applications/stack/compose/translate/builds";
+import {
+  isInside,
+  unlessUnreadable,
+} from "../../../../components/applications/stack/compose/translate/folders";
+import type { Hazard } from "../../../../components/applications/stack/hazard";
 import type { Draft } from "../draft/draft";
 import { containerEnvFilesOf } from "../draft/env-files";
 import type { Suggestion } from "../draft/suggestion";

@@ -1,8 +1,8 @@
 /** Finds the databases, queues, caches and images that write their files outside a named volume. */
 import * as path from "node:path";
 
-import { isNamedLikeData } from "../../../../components/stack/compose/translate/folder-kinds";
-import { isInside } from "../../../../components/stack/compose/translate/folders";
+import { isNamedLikeData } from "../../../../components/applications/stack/compose/translate/folder-kinds";
+import { isInside } from "../../../../components/applications/stack/compose/translate/folders";
 import type { Draft } from "../draft/draft";
 import { settingsOf } from "../draft/settings";
 import type { Change, Suggestion } from "../draft/suggestion";

@@ -1,18 +1,21 @@
 /** Finds data that no volume keeps. After the first release, `status` checks the running containers too. */
 import * as path from "node:path";
 
-import { gitFiles } from "../../../../components/common/git";
-import { destinationsOf } from "../../../../components/stack/build/dockerfile";
-import { within } from "../../../../components/stack/compose/load/disk";
-import { isFile } from "../../../../components/stack/compose/load/files";
-import type { Service } from "../../../../components/stack/compose/table";
-import { DATABASE_FILE, isLocal } from "../../../../components/stack/compose/translate/folder-kinds";
+import { destinationsOf } from "../../../../components/applications/stack/build/dockerfile";
+import { within } from "../../../../components/applications/stack/compose/load/disk";
+import { isFile } from "../../../../components/applications/stack/compose/load/files";
+import type { Service } from "../../../../components/applications/stack/compose/table";
+import {
+  DATABASE_FILE,
+  isLocal,
+} from "../../../../components/applications/stack/compose/translate/folder-kinds";
 import {
   hasCode,
   isFolder,
   isInside,
   NO_CONTENT,
-} from "../../../../components/stack/compose/translate/folders";
+} from "../../../../components/applications/stack/compose/translate/folders";
+import { gitFiles } from "../../../../components/common/git";
 import type { Draft } from "../draft/draft";
 import { settingsOf } from "../draft/settings";
 import type { Suggestion } from "../draft/suggestion";

@@ -1,19 +1,19 @@
 /** Gives production its own copy of each env file that the repository lacks. */
 import * as path from "node:path";
 
-import { isCommitted } from "../../../../components/common/git";
 import {
   buildMayRead,
   destinationsOf,
   isNamedInDockerfile,
-} from "../../../../components/stack/build/dockerfile";
-import { within } from "../../../../components/stack/compose/load/disk";
-import { isEnvFile, SAMPLE_NAME } from "../../../../components/stack/compose/load/env-file";
-import { lenientEntries, linesIn } from "../../../../components/stack/compose/load/env-lines";
-import { isFile } from "../../../../components/stack/compose/load/files";
-import { isLocal } from "../../../../components/stack/compose/translate/folder-kinds";
-import { sourceMountsOf } from "../../../../components/stack/compose/translate/source-mounts";
-import { samplesIn } from "../../../../components/stack/compose/weak-secrets";
+} from "../../../../components/applications/stack/build/dockerfile";
+import { within } from "../../../../components/applications/stack/compose/load/disk";
+import { isEnvFile, SAMPLE_NAME } from "../../../../components/applications/stack/compose/load/env-file";
+import { lenientEntries, linesIn } from "../../../../components/applications/stack/compose/load/env-lines";
+import { isFile } from "../../../../components/applications/stack/compose/load/files";
+import { isLocal } from "../../../../components/applications/stack/compose/translate/folder-kinds";
+import { sourceMountsOf } from "../../../../components/applications/stack/compose/translate/source-mounts";
+import { samplesIn } from "../../../../components/applications/stack/compose/weak-secrets";
+import { isCommitted } from "../../../../components/common/git";
 import { BUILD_VARIABLE, mayBePublic } from "../../../values/secrecy";
 import type { Draft } from "../draft/draft";
 import { containerEnvFilesOf, declaredEnvFilesOf, envFilesOf } from "../draft/env-files";

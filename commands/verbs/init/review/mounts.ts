@@ -1,17 +1,21 @@
 /** Finds mounts of source code. */
 import * as path from "node:path";
 
-import { destinationsOf } from "../../../../components/stack/build/dockerfile";
-import { within } from "../../../../components/stack/compose/load/disk";
-import { isFile } from "../../../../components/stack/compose/load/files";
+import { destinationsOf } from "../../../../components/applications/stack/build/dockerfile";
+import { within } from "../../../../components/applications/stack/compose/load/disk";
+import { isFile } from "../../../../components/applications/stack/compose/load/files";
 import {
   displayPathOf,
   isLocal,
   isNamedLikeData,
   type Mount,
-} from "../../../../components/stack/compose/translate/folder-kinds";
-import { hasCode, isFolder, isInside } from "../../../../components/stack/compose/translate/folders";
-import { sourceMountsOf } from "../../../../components/stack/compose/translate/source-mounts";
+} from "../../../../components/applications/stack/compose/translate/folder-kinds";
+import {
+  hasCode,
+  isFolder,
+  isInside,
+} from "../../../../components/applications/stack/compose/translate/folders";
+import { sourceMountsOf } from "../../../../components/applications/stack/compose/translate/source-mounts";
 import type { Draft } from "../draft/draft";
 import { containerEnvFilesOf, type OpenedFile } from "../draft/env-files";
 import { type Change, combine, mountText, type Suggestion } from "../draft/suggestion";

@@ -1,6 +1,9 @@
 /** Replaces a data store's sample password, on its side and on that of its clients. */
-import { displayPathOf, isLocal } from "../../../../components/stack/compose/translate/folder-kinds";
-import { treeOf } from "../../../../components/stack/compose/tree";
+import {
+  displayPathOf,
+  isLocal,
+} from "../../../../components/applications/stack/compose/translate/folder-kinds";
+import { treeOf } from "../../../../components/applications/stack/compose/tree";
 import {
   assign,
   editFilesReadByApp,

@@ -2,13 +2,13 @@
 import { randomBytes } from "node:crypto";
 import * as path from "node:path";
 
-import { isCommitted } from "../../../../components/common/git";
 import {
   isKnownToOthers,
   keyBytesFor,
   NO_SECRET,
   samplesIn,
-} from "../../../../components/stack/compose/weak-secrets";
+} from "../../../../components/applications/stack/compose/weak-secrets";
+import { isCommitted } from "../../../../components/common/git";
 import type { Draft } from "../draft/draft";
 import { envFilesOf } from "../draft/env-files";
 import { textOf } from "../local-files";

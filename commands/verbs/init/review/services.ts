@@ -1,9 +1,9 @@
 /** Finds profiles, services, ports and keys that belong on a developer's machine. */
+import { within } from "../../../../components/applications/stack/compose/load/disk";
+import { isLocal } from "../../../../components/applications/stack/compose/translate/folder-kinds";
+import { getOwnProperty, listOf, treeOf } from "../../../../components/applications/stack/compose/tree";
+import { portsOf } from "../../../../components/applications/stack/ports";
 import { INGRESS_NETWORK } from "../../../../components/network/ingress";
-import { within } from "../../../../components/stack/compose/load/disk";
-import { isLocal } from "../../../../components/stack/compose/translate/folder-kinds";
-import { getOwnProperty, listOf, treeOf } from "../../../../components/stack/compose/tree";
-import { portsOf } from "../../../../components/stack/ports";
 import type { Draft } from "../draft/draft";
 import { type Change, namesOf, type Suggestion } from "../draft/suggestion";
 import type { ServiceView, View } from "../draft/view";

@@ -1,5 +1,9 @@
 /** Replaces the keys that only the application checks, such as `SECRET_KEY`, if others may know them. */
-import { NO_SECRET, SECRET, SIGNING_KEY } from "../../../../components/stack/compose/weak-secrets";
+import {
+  NO_SECRET,
+  SECRET,
+  SIGNING_KEY,
+} from "../../../../components/applications/stack/compose/weak-secrets";
 import { assign, overrideChange } from "../draft/assign";
 import type { Draft } from "../draft/draft";
 import { literal } from "../draft/override";

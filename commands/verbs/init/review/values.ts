@@ -1,9 +1,9 @@
 /** Finds the values that only the user can choose. */
 import * as path from "node:path";
 
+import { passwordIn, SECRET } from "../../../../components/applications/stack/compose/weak-secrets";
 import { isCommitted } from "../../../../components/common/git";
 import { quote } from "../../../../components/common/quote";
-import { passwordIn, SECRET } from "../../../../components/stack/compose/weak-secrets";
 import { ADDRESS_VARIABLE, BUILD_VARIABLE } from "../../../values/secrecy";
 import type { Draft } from "../draft/draft";
 import { servicesOf, type Setting, settingsOf } from "../draft/settings";

@@ -1,5 +1,5 @@
 /** Offers the site's domain for the values in which an application expects its own address. */
-import { PLACEHOLDER, SECRET } from "../../../../components/stack/compose/weak-secrets";
+import { PLACEHOLDER, SECRET } from "../../../../components/applications/stack/compose/weak-secrets";
 import { ADDRESS_VARIABLE } from "../../../values/secrecy";
 import { replacePart } from "../draft/assign";
 import type { Draft } from "../draft/draft";

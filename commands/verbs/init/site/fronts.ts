@@ -1,7 +1,7 @@
 /** Ranks the services and ports at which visitors may enter an application. */
+import { listOf } from "../../../../components/applications/stack/compose/tree";
+import { portsOf } from "../../../../components/applications/stack/ports";
 import { mayBeHttp } from "../../../../components/network/ports";
-import { listOf } from "../../../../components/stack/compose/tree";
-import { portsOf } from "../../../../components/stack/ports";
 import { type Port, portText } from "../draft/suggestion";
 import type { ServiceView, View } from "../draft/view";
 import { BARE_COMMAND, DASHBOARD, DATA_STORE, DEBUG_PORTS, FRONT, PROXY, TOOL } from "../guesses";

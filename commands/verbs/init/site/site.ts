@@ -1,7 +1,7 @@
 /** Asks how visitors reach the application: by its host names through the ingress, or at ports of the droplet. */
-import { Dns, type SwarmIngressArgs } from "../../../../components/ingress/args";
+import { Dns, type SwarmIngressArgs } from "../../../../components/applications/ingress/args";
+import type { Compose } from "../../../../components/applications/stack/compose/compose";
 import { urlAt } from "../../../../components/network/ports";
-import type { Compose } from "../../../../components/stack/compose/compose";
 import type { Api } from "../../../common/api";
 import type { Draft } from "../draft/draft";
 import { apply } from "../draft/verify";

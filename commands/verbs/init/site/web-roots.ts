@@ -1,7 +1,7 @@
 /** Finds the folders whose files a service's web server gives to any visitor. */
 import * as path from "node:path";
 
-import { isInside } from "../../../../components/stack/compose/translate/folders";
+import { isInside } from "../../../../components/applications/stack/compose/translate/folders";
 import type { Draft } from "../draft/draft";
 import type { ServiceView } from "../draft/view";
 import { startScriptOf } from "../review/commands";

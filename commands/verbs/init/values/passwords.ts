@@ -1,5 +1,5 @@
 /** Asks how the clients get a database's password, if it is empty. */
-import { isOptional } from "../../../../components/stack/compose/load/variables";
+import { isOptional } from "../../../../components/applications/stack/compose/load/variables";
 import { ADDRESS_VARIABLE } from "../../../values/secrecy";
 import type { Draft } from "../draft/draft";
 import type { Setting } from "../draft/settings";

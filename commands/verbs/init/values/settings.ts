@@ -1,5 +1,5 @@
 /** Lets the user give production its own value of any variable. */
-import { isOptional } from "../../../../components/stack/compose/load/variables";
+import { isOptional } from "../../../../components/applications/stack/compose/load/variables";
 import { isSecret, mayBePublic } from "../../../values/secrecy";
 import { assign, newSetting, QUOTE_IN_FILE } from "../draft/assign";
 import type { Draft } from "../draft/draft";

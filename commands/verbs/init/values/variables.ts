@@ -1,7 +1,7 @@
 /** Prompts for the variables that the compose files need, and that have no value. */
-import { quoted } from "../../../../components/stack/compose/load/env-lines";
-import { isOptional } from "../../../../components/stack/compose/load/variables";
-import { SIGNING_KEY } from "../../../../components/stack/compose/weak-secrets";
+import { quoted } from "../../../../components/applications/stack/compose/load/env-lines";
+import { isOptional } from "../../../../components/applications/stack/compose/load/variables";
+import { SIGNING_KEY } from "../../../../components/applications/stack/compose/weak-secrets";
 import { isSecret, mayBePublic } from "../../../values/secrecy";
 import { QUOTE_IN_FILE, storedFilesReadByApp, type Value } from "../draft/assign";
 import type { Draft } from "../draft/draft";

@@ -7,8 +7,8 @@ import execa from "execa";
 import fc from "fast-check";
 
 import { eachOf } from "../../../../commands/common/process";
-import { InvalidPattern } from "../../../../components/stack/build/dockerignore";
-import { Hasher } from "../../../../components/stack/build/hash";
+import { InvalidPattern } from "../../../../components/applications/stack/build/dockerignore";
+import { Hasher } from "../../../../components/applications/stack/build/hash";
 import { Outside } from "../../fixtures/outside";
 import { say } from "../../runner/make-world";
 import type { Scenario } from "../../runner/scenario";

@@ -1,4 +1,4 @@
-/** Compose files that need a translation to work on a swarm. tests/unit/stack/compose/translate/like-compose.test.ts has the forms of each. */
+/** Compose files that need a translation to work on a swarm. tests/unit/applications/stack/compose/translate/like-compose.test.ts has the forms of each. */
 import * as assert from "node:assert/strict";
 
 import { command } from "../../clients/commands";

@@ -1,4 +1,4 @@
-# An example of each key that components/stack/compose/table.ts accepts, for tests/unit/stack/compose/all-keys.test.ts.
+# An example of each key that components/applications/stack/compose/table.ts accepts, for tests/unit/applications/stack/compose/all-keys.test.ts.
 # Choose values that differ from the defaults: the test removes each key, and expects a different result.
 x-local-variables: [A]
 

@@ -6,10 +6,10 @@ import { spawnSync } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
-import { wordsOf } from "../../../../components/stack/compose/command";
-import { type Compose, readCompose } from "../../../../components/stack/compose/compose";
-import { bytes } from "../../../../components/stack/compose/shapes";
-import { isTree } from "../../../../components/stack/compose/tree";
+import { wordsOf } from "../../../../components/applications/stack/compose/command";
+import { type Compose, readCompose } from "../../../../components/applications/stack/compose/compose";
+import { bytes } from "../../../../components/applications/stack/compose/shapes";
+import { isTree } from "../../../../components/applications/stack/compose/tree";
 import { composeCommand } from "../../../needs";
 
 const COMPOSE = composeCommand();

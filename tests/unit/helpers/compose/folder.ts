@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
-import { readCompose, type Sources } from "../../../../components/stack/compose/compose";
+import { readCompose, type Sources } from "../../../../components/applications/stack/compose/compose";
 
 /** Contents by name. A name that ends in a slash is an empty folder. */
 export type Contents = Readonly<Record<string, string | Buffer>>;

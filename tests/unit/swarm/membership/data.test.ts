@@ -1,8 +1,8 @@
 import { type SwarmClusterArgs, SwarmStack, type WorkerPoolOptions } from "../../../../components";
+import { readCompose } from "../../../../components/applications/stack/compose/compose";
+import { reservedPortErrors } from "../../../../components/applications/stack/ports";
 import { resolve } from "../../../../components/cluster/resolve";
 import { runPreflightChecks } from "../../../../components/guards/guards";
-import { readCompose } from "../../../../components/stack/compose/compose";
-import { reservedPortErrors } from "../../../../components/stack/ports";
 import { CLUSTER, faultsOf, makeCluster } from "../../helpers/cluster";
 import { CLUSTER_ID, COMMAND, DROPLET, quiet, startRecording, valueOf } from "../../helpers/mocks";
 import { sentTo } from "../../helpers/script-input";

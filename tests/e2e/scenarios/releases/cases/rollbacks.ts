@@ -1,7 +1,7 @@
 /** The command `rollback` in an incident. */
 import * as assert from "node:assert/strict";
 
-import { mapValues } from "../../../../../components/stack/compose/tree";
+import { mapValues } from "../../../../../components/applications/stack/compose/tree";
 import { LAYOUTS } from "../../../../layouts";
 import { run } from "../../../clients/commands";
 import { advised, deployDirectly, type DirectStack } from "../../../clients/direct-stack";

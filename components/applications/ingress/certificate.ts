@@ -1,0 +1,82 @@
+/** The load balancer's Let's Encrypt certificate, which DigitalOcean obtains and renews. */
+import { createHash } from "node:crypto";
+
+import * as digitalocean from "@pulumi/digitalocean";
+import type * as pulumi from "@pulumi/pulumi";
+
+import { isTokenExpired } from "../../account/account";
+import { reasonOf } from "../../common/errors";
+import { log } from "../../common/log";
+import { lastCertificate } from "../../last-state/ingress";
+import { wildcardOf } from "../../network/ingress";
+
+const REISSUED = "-reissued-";
+
+/**
+ * Returns the host names for the certificate: each domain, its wildcard, and the records that no wildcard covers. Let's
+ * Encrypt rejects a name that a wildcard in the same request already covers.
+ */
+export function certificateNames(domains: readonly string[], records: readonly string[]): string[] {
+  const names = [...new Set([...domains.flatMap(domain => [domain, `*.${domain}`]), ...records])];
+  return names.filter(name => name.startsWith("*") || !names.includes(wildcardOf(name)));
+}
+
+/**
+ * Creates the certificate.
+ * @param zones - Resolves once the DNS zones are checked. DigitalOcean issues certificates only for domains in its own
+ * DNS.
+ * @param ingress - The Pulumi name of the `SwarmIngress`.
+ * @param names - The host names that the certificate must cover.
+ */
+export function makeCertificate(
+  ingress: string,
+  names: readonly string[],
+  zones: pulumi.Output<unknown>,
+  parent: pulumi.Resource,
+): digitalocean.Certificate {
+  return new digitalocean.Certificate(
+    ingress,
+    {
+      name: chooseCertificateName(ingress, names, parent) as Promise<string>,
+      type: "lets_encrypt",
+      domains: zones.apply(() => [...names]),
+    },
+    // Create the replacement first: the provider cannot update a certificate, or delete one that the load balancer is using.
+    { parent, replaceOnChanges: ["*"], deleteBeforeReplace: false },
+  );
+}
+
+/**
+ * Returns the certificate's name, or `undefined` to let Pulumi choose it. If DigitalOcean failed to renew the
+ * certificate, returns a new name, which makes Pulumi replace the certificate. A certificate that was never verified
+ * is replaced too. A replacement keeps its name until the host names change.
+ * @param names - The host names that the certificate must cover.
+ */
+async function chooseCertificateName(
+  ingress: string,
+  names: readonly string[],
+  parent: pulumi.Resource,
+): Promise<string | undefined> {
+  const { name, state, domains = [] } = (await lastCertificate(ingress)) ?? {};
+  if (name === undefined) return undefined;
+  const replacementName = `${ingress}${REISSUED}${createHash("sha256").update(name).digest("hex").slice(0, 7)}`;
+  const needsReplacement = state !== "verified" || (await hasRenewalFailed(name, parent));
+  if (needsReplacement) return replacementName;
+  if (!name.includes(REISSUED)) return undefined;
+  return domains.toSorted().join() === names.toSorted().join() ? name : replacementName;
+}
+
+/** Returns whether DigitalOcean failed to renew the certificate. */
+async function hasRenewalFailed(name: string, parent: pulumi.Resource): Promise<boolean> {
+  try {
+    return (await digitalocean.getCertificate({ name }, { parent })).state === "error";
+  } catch (error) {
+    // The cluster reports an expired token.
+    if (isTokenExpired(error)) return false;
+    void log.warn(
+      `could not read the certificate's state from DigitalOcean: ${reasonOf(error)}. To check that the certificate was renewed, run \`doctl compute certificate list\``,
+      parent,
+    );
+    return false;
+  }
+}

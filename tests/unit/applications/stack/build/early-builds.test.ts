@@ -1,0 +1,41 @@
+/** Tests the builds that start while Pulumi checks the cluster. */
+import * as pulumi from "@pulumi/pulumi";
+
+import type { BuildRun } from "../../../../../components/applications/stack/build/buildx";
+import * as exported from "../../../../../components/applications/stack/build/exported";
+import { Store } from "../../../../../components/applications/stack/build/store";
+import { Upload } from "../../../../../components/applications/stack/build/upload";
+
+afterEach(() => jest.restoreAllMocks());
+
+describe("an early build", () => {
+  function start(result: Promise<exported.ExportedImage>, missing: string[]) {
+    const run = {
+      service: "web",
+      image: "web:1",
+      hide: String,
+      onProgress: jest.fn(),
+    } as unknown as BuildRun;
+    const build = jest.spyOn(exported, "buildAndExport").mockReturnValue(result);
+    const open = jest
+      .spyOn(Store, "open")
+      .mockResolvedValue({ missing, close: jest.fn() } as unknown as Store);
+    const upload = new Upload([run], "shop", Object.create(pulumi.Resource.prototype) as pulumi.Resource);
+    upload.startEarly([run]);
+    return { build, open, send: () => upload.send({ host: "127.0.0.1" }) };
+  }
+
+  test("needs no login, runs once, and reports its failure when the image is needed", async () => {
+    const { build, open, send } = start(Promise.reject(new Error("a typo")), ["web:1"]);
+    expect([build.mock.calls.length, open.mock.calls.length]).toEqual([1, 0]);
+
+    await expect(send()).rejects.toThrow("a typo");
+    expect(build).toHaveBeenCalledTimes(1);
+  });
+
+  test("is stopped if the store already has the image", async () => {
+    const { build, send } = start(new Promise(() => undefined), []);
+    await send();
+    expect(build.mock.calls[0]?.[0].signal?.aborted).toBe(true);
+  });
+});
