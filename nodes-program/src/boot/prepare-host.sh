@@ -38,9 +38,9 @@ CLOUD_LOG=${CLOUD_LOG:-/var/log/cloud-init.log}
 EXTRA_RAN=${EXTRA_RAN:-/var/lib/cloud/instance/sem/digitalocean-swarm-extra}
 STEP=starting REASON='' STOPPING='' FIRST_BOOT=yes
 export DEBIAN_FRONTEND=noninteractive
-# shellcheck source=components/scripts/shared/apt.sh
+# shellcheck source=nodes-program/src/shared/apt.sh
 . "$SBIN/digitalocean-swarm-apt"
-# shellcheck source=components/scripts/shared/engine.sh
+# shellcheck source=nodes-program/src/shared/engine.sh
 . "$SBIN/digitalocean-swarm-engine"
 
 main() {

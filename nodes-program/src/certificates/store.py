@@ -11,7 +11,7 @@ from pathlib import Path
 
 from checks.proxy import expiry_of
 
-# The folder in the proxy's container, and the file. components/ingress/traefik.ts has the same path.
+# The folder in the proxy's container, and the file. applications/ingress/traefik.ts has the same path.
 FOLDER = "/certificates"
 FILE = "acme.json"
 READS = 3

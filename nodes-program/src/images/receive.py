@@ -1,4 +1,4 @@
-"""Receives images over SSH. components/stack/build/store.ts sends one request on each line, as JSON, and
+"""Receives images over SSH. applications/stack/build/store.ts sends one request on each line, as JSON, and
 reads one response for each. The request `layer` gets a second response, after the layer's bytes."""
 
 import base64

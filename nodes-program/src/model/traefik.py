@@ -123,7 +123,7 @@ def routes_of(spec: ServiceSpec, token: str = "") -> list[Route]:
 
 
 def router_of(url: str) -> Name:
-    """Returns the name that components/stack/compose/translate/routes.ts gives to the router of a URL."""
+    """Returns the name that applications/stack/compose/translate/routes.ts gives to the router of a URL."""
     return Name(HTTP_ROUTER, url.replace("*", "").replace(".", "_").replace("/", "__"))
 
 
@@ -167,7 +167,7 @@ def objects_of(spec: ServiceSpec) -> Objects:
 
 def hosts_in_rules(spec: ServiceSpec) -> set[str]:
     """Returns the host names in the rules of a service's routers, whether they come from `x-ports` or from
-    the user's own labels. components/ingress/served-hosts.ts has the same pattern."""
+    the user's own labels. applications/ingress/served-hosts.ts has the same pattern."""
     routers = (options for name, options in objects_of(spec).items() if name.is_router and is_enabled(spec))
     rules = " ".join(option(options, "rule") for options in routers).lower()
     return set(re.findall(r"""\bhost(?:sni)?\(\s*[`"]([\w.-]+)""", rules))

@@ -4,7 +4,7 @@
 . shared/units.sh
 
 STORE=digitalocean-swarm-store
-# components/stack/build/store.ts and images/store.py have these two paths too.
+# applications/stack/build/store.ts and images/store.py have these two paths too.
 STORE_SCRIPTS=/usr/local/lib/$STORE
 STORE_FOLDER=/var/lib/digitalocean-swarm-images
 STORE_UNITS=("$STORE"-{engine,members}.{socket,service} "$STORE-sync.path")

@@ -76,7 +76,7 @@ RELEASE_LABEL = "digitalocean-swarm.release"
 REGISTRIES_LABEL = "digitalocean-swarm.registries-of"
 
 # On the service that defines a job: its `triggers` as JSON, and the name of the config with its registry
-# login. components/stack/compose/translate/jobs.ts sets the first.
+# login. applications/stack/compose/translate/jobs.ts sets the first.
 JOB_LABEL = "digitalocean-swarm.job"
 LOGIN_LABEL = "digitalocean-swarm.job-login"
 # On the service of a job's run, and on its container: the job's name.

@@ -394,7 +394,7 @@ def output_of(console: Console, services: Mapping[str, Service]) -> list[Mapping
 def routes_output(
     address: str, routes: Sequence[Route], allowed_to_fail: Collection[Route]
 ) -> Mapping[str, object]:
-    """Returns the ingress's address and the stack's routes. components/stack/urls.ts uses them to test the
+    """Returns the ingress's address and the stack's routes. applications/stack/urls.ts uses them to test the
     URLs from the machine that runs Pulumi. allowed_to_fail: the routes that only cause a warning."""
     listed = [
         {**route.as_json, **({"mayFail": True} if route in allowed_to_fail else {})} for route in routes

@@ -37,7 +37,7 @@ def external_contents(who: str, request: Request, kind: ContentKind) -> Mapping[
 
 def reserved_ports(swarm: Swarm) -> Mapping[str, str]:
     """Returns the ports that services must not publish because the nodes use them, each with its purpose.
-    Only configurable ports, such as SSH's, are included. components/stack/ports.ts checks the fixed ports."""
+    Only configurable ports, such as SSH's, are included. applications/stack/ports.ts checks the others."""
     addresses = [node.manager_address for node in swarm.nodes if node.manager_address]
     return {
         **{f"{address.rpartition(':')[2]}/tcp": "the swarm's managers" for address in addresses},

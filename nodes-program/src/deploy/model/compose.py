@@ -1,4 +1,4 @@
-"""Types for the compose file that components/stack/compose sends. The file is already merged and validated,
+"""Types for the compose file that applications/stack/compose sends. The file is already merged and validated,
 and uses only the long syntax."""
 
 from typing import TypedDict, Union

@@ -1,4 +1,4 @@
-"""The deployment request of a SwarmStack, which components/stack/request.ts sends to this script as JSON."""
+"""The deployment request of a SwarmStack, which applications/stack/request.ts sends as JSON."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -18,7 +18,7 @@ class Login(TypedDict):
 
 class Release(TypedDict, total=False):
     """The compose settings of a service that are not part of Docker's service spec.
-    components/stack/compose/translate/release.ts produces them."""
+    applications/stack/compose/translate/release.ts produces them."""
 
     depends_on: dict[str, str]
     once: bool

@@ -1,6 +1,6 @@
 """Decides whether a service is a server or a one-off, and sets its restart and update policy to match.
 
-1. The compose file decides if it can: components/stack/compose/translate/release.ts.
+1. The compose file decides if it can: applications/stack/compose/translate/release.ts.
 2. Otherwise the tasks decide. A task that passes a health check means a server. A task that exits with 0
    during a deployment means a one-off. The result is stored in a label of the service, and ends with a
    change of its command, unless the service is set not to restart.

@@ -11,7 +11,7 @@ from model.spec import NANOSECONDS, Mode, ServiceSpec
 from model.swarm import Swarm
 
 # The maximum number of seconds by which the services' settings can extend `timeoutSeconds`.
-# components/stack/deploy-command.ts includes this in the script's time limit.
+# applications/stack/deploy-command.ts includes this in the script's time limit.
 MOST_EXTRA_SECONDS = 3600
 # The swarm starts a new task after a minute, even if the old one has not stopped:
 # https://github.com/moby/swarmkit/blob/v2.0.0/manager/orchestrator/restart/restart.go

@@ -46,7 +46,7 @@ def route_refusals(
 
 def refusal_of_url(ingress: ServiceSpec, url: str, owner: Optional[str]) -> str:
     """Returns why a URL cannot be served, or an empty string if it can. The checks that the ingress's
-    certificate covers the host are duplicated in components/stack/served-names.ts, for previews.
+    certificate covers the host are duplicated in applications/stack/served-names.ts, for previews.
 
     url: `HOST[/PATH]`.
     owner: the service of another stack that already has the URL, if any."""
