@@ -225,7 +225,7 @@ test.each(["{hunter2", '{"credsStore":"desktop","auths":{"ghcr.io":{}}}'])(
 test("examples/shop makes its registry, gives the nodes its login, and has alerts", async () => {
   const before = process.cwd();
   const fake = new FakePrograms({ docker: "exit 0" });
-  process.chdir(`${__dirname}/../../../examples/shop`);
+  process.chdir(`${__dirname}/../../../../examples/shop`);
   try {
     const world = await startRecording();
     const config = {

@@ -32,7 +32,8 @@ async function check(options: MockOptions, ...statuses: urlCheck.UrlStatus[]) {
 
   const context = { name: "shop", connection: pulumi.output({ host: "manager" }) } as StackContext;
   const services = [{ name: "web", image: "web:1", replicas: 1, urls: [URL], ports: [] }];
-  await checkUrls(context, { services, stdout: "", isNew: false });
+  const routes = [{ url: URL, service: "web", ids: [] }];
+  await checkUrls(context, { services, routes, allowedPorts: [], isNew: false });
   return { warnings, retries: moduleRuns.length, form: checkUrl.mock.lastCall?.[0].hasBalancer };
 }
 
