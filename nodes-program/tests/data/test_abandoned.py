@@ -131,8 +131,10 @@ def test_an_import_or_a_restore_removes_the_abandoned_label(hosts, monkeypatch, 
     assert hosts.marks() == {"n0": name}
     hosts.services.clear()
 
-    for module in ("data.inventory", "volumes.lock"):
+    for module in ("data.inventory", "backups.leases"):
         monkeypatch.setattr(f"{module}.inspect_swarm", lambda *_: hosts.swarm)
+    monkeypatch.setattr("backups.leases.label_swarm", lambda *_: None)
+    monkeypatch.setattr("volumes.lock.local_node_id", lambda: "n0")
     monkeypatch.setattr(command, "membership_lock", nullcontext)
     monkeypatch.setattr(command, "expect", lambda _: None)
     monkeypatch.setattr(command, "inspect_disk", lambda *_: {name: OnDisk(Content.EMPTY, [], 0, "/", 1)})
