@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Turns the scheduled backups of this node's volumes on or off. backups/__init__.py describes them.
+# Turns the scheduled backups of this node's volumes on or off. The README describes their bucket.
 # In: SCHEDULE (OnCalendar of systemd) and SETTINGS (JSON for backups/settings.py; secret). Both are empty to turn them off.
 . shared/packages.sh
 . shared/units.sh

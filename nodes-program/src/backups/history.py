@@ -57,7 +57,7 @@ class BackupHistory:
     repositories: Mapping[str, RepositoryHistory]
     # A message for each object or repository that could not be read, unless a repository was set aside.
     errors: Sequence[str]
-    # Unix times by the name of a volume or path, as backups/__init__.py describes them.
+    # Unix times by the name of a volume or path, as the README describes them.
     deleted: Mapping[str, float]
     off: Mapping[str, float]
 
