@@ -75,6 +75,10 @@ async function afterSafeEdits(app: BuiltApp): Promise<void> {
 }
 
 async function afterConsent(app: BuiltApp): Promise<void> {
+  // Without this release, the next one would revert the last one, which is never refused.
+  app.edit();
+  await app.up();
+
   app.write({ "web/.dockerignore": "" });
   compose(app, { volumes: UNSAFE.volumes });
   assert.match(await app.upFails(), /2 errors in the arguments/);
