@@ -1,7 +1,7 @@
 /** Announces in a preview that an update interrupts the sites, because it stops their only proxy. */
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 
-import { log } from "../../common/log";
+import { isRunByDeploy, log } from "../../common/log";
 import { known } from "../../common/run";
 import { lastFirewallDroplets } from "../../last-state/ingress";
 import type { ServiceSnapshot, Snapshot } from "../../last-state/stacks";
@@ -24,11 +24,13 @@ interface Ingress {
   readonly hasBalancer: boolean;
 }
 
-/** Returns the function that warns of the interruptions. switch.ts announces a change of `loadBalancer`. */
+/** Returns the function that announces the interruptions. switch.ts announces a change of `loadBalancer`. */
 export function announceInterruptions(ingress: Ingress): ProxyPreview {
   return async (before, after) => {
-    const warning = await interruptionOf(ingress, before, after);
-    if (warning) void log.warn(warning, ingress.resource);
+    const text = await interruptionOf(ingress, before, after);
+    // A preview cannot tell whether `--target` leaves the change out, so it only informs. `deploy` has no such flag.
+    const level = pulumi.runtime.isDryRun() && !isRunByDeploy() ? "info" : "warn";
+    if (text) void log[level](text, ingress.resource);
   };
 }
 
