@@ -7,6 +7,7 @@ import type { Rollback } from "../../../common/rollback";
 import { deferred, oncePerRun } from "../../../common/run";
 import { lastLogins } from "../../../last-state/stacks";
 import { mayBeCluster } from "../../../ssh/access";
+import { queryScript } from "../../../ssh/docker-query";
 import { type Login, NO_CONNECTION, RemoteError, RemoteProgram } from "../../../ssh/remote-program";
 import { WITH_DOCKER } from "../../../ssh/sudo";
 import { surroundings } from "../../../surroundings/surroundings";
@@ -16,7 +17,10 @@ const QUERY_SECONDS = 3;
 const PLAN_SECONDS = 10;
 const LABEL = "digitalocean-swarm.release";
 const FORMAT = `[{{json (.Label "com.docker.stack.namespace")}},{{json (.Label "${LABEL}")}}]`;
-const LIST_RELEASES = `all=$(${WITH_DOCKER}timeout 30 docker config ls --filter label=${LABEL} --format '${FORMAT}') && printf '{"records":[%s]}\\n' "$(printf %s "$all" | paste -sd, -)"`;
+const LIST_RELEASES = queryScript(
+  { records: `docker config ls --filter label=${LABEL} --format '${FORMAT}'` },
+  30,
+);
 
 /** The label of a release's record. */
 export interface LiveRelease extends Origin, Rollback {
