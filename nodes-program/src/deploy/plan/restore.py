@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from itertools import combinations, islice
 
 from deploy.plan.compare import normal
+from deploy.plan.databases import may_be_database_in_release
 from deploy.plan.describe import (
     FIELDS,
     VARIABLE,
@@ -82,7 +83,7 @@ def restore(
         )
 
     restored = with_version(spec, target, values)
-    warnings = list(rollback_risk_warnings(restored, changes))
+    warnings = list(rollback_risk_warnings(restored, changes, (live, old)))
     if lacking := sorted(key for key in target.hidden if key not in values):
         warnings.append(
             f"the old version of {name} had {', '.join(lacking)}, and will run without those values. If"
@@ -102,9 +103,15 @@ def restore(
     return Restored(restored, record, changes, stays, warnings, refusals)
 
 
-def rollback_risk_warnings(spec: ServiceSpec, changes: Collection[str]) -> Iterator[str]:
-    """Yields warnings about running an old image on newer data, and about restoring old configs."""
-    if IMAGE in changes and spec.persistent and not (spec.declared_role or spec.defines_job):
+def rollback_risk_warnings(
+    spec: ServiceSpec, changes: Collection[str], records: Collection[ServiceRecord]
+) -> Iterator[str]:
+    """Yields warnings about running a possible database's old image on newer data, and about restoring old
+    configs.
+
+    records: the service in the live release, and in the release to restore."""
+    is_database = any(may_be_database_in_release(spec, record) for record in records)
+    if IMAGE in changes and is_database and not spec.declared_role:
         yield (
             f"the old image of {spec.name} will run on the service's present files. Do not continue if the"
             " new image has upgraded a database in those files"

@@ -61,3 +61,18 @@ def test_completing_a_partial_rollback_takes_them_back_too():
     shop = upgraded(built=["db:1", "db:2"])
     assert shop.roll_back().record.summary.partial == ["shop_db"]
     assert changed(including_db(shop)) == ["client", "db", "dump"]
+
+
+def test_an_application_and_its_worker_with_uploads_get_no_warning_about_a_database():
+    versions = (
+        {
+            "db": service("rows", image="db:1"),
+            "site": service("uploads", image=image),
+            "worker": service("uploads", image=image),
+        }
+        for image in ("app:1", "app:2")
+    )
+    release = {key: {"depends_on": {"db": "service_started"}} for key in ("site", "worker")}
+    rollback = released(*versions, release=release, built=["app:1", "app:2"]).roll_back()
+    assert changed(rollback) == ["site", "worker"]
+    assert [warning.text for warning in rollback.plan.warnings if "database" in warning.text] == []
