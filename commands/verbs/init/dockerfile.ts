@@ -12,7 +12,7 @@ import { readView, type ServiceView } from "./draft/view";
 import { volumeKeys } from "./draft/volume-keys";
 import { pathsIn } from "./local-files";
 import { type Questions, refuse, say } from "./questions";
-import { imagePorts, isDataStore, isTool } from "./site/fronts";
+import { imagePorts, isApplication } from "./site/fronts";
 
 const viewOf = (files: readonly string[]) =>
   files.length > 0
@@ -68,7 +68,6 @@ export async function offerComposeFile(
   if (!build || repositoryFiles.some(file => servicesIn([file]).some(buildsHere))) return undefined;
 
   // The default answer is no if the existing compose files already seem to run an application.
-  const isApplication = (service: ServiceView) => !isDataStore(service) && !isTool(service);
   const hasApplication = servicesIn(mainFiles).some(isApplication);
   const isWholeStack = (services: readonly ServiceView[]) =>
     services.length > 1 && services.some(isApplication);

@@ -38,6 +38,8 @@ export const NOT_ONLY_CACHE = /queue|broker|session|celery|sidekiq|bull|job|resu
 export const QUEUE_WORKER = word(
   "workers?|queue|jobs|celery\\w*|sidekiq|resque|rq\\w*|huey|dramatiq|bull\\w*|horizon",
 );
+/** Programs that come with a queue, but run no jobs. */
+export const BESIDE_WORKER = word("beat|flower|dashboard|board|monitor|exporter|ui|web");
 export const PROXY = word("nginx|caddy|traefik|haproxy|httpd|envoy|proxy|gateway");
 export const FRONT = word("front|frontend|client|ui|web|www|site");
 /** Debuggers and live reloading. */

@@ -61,7 +61,7 @@ const developmentServerIn = (line: string, service: ServiceView, searched = ""):
  * Returns the entrypoint and command with which a service's container starts, from the compose file or else
  * from the image.
  */
-function startLineOf({ declared: { entrypoint, command }, stage }: ServiceView): string {
+export function startLineOf({ declared: { entrypoint, command }, stage }: ServiceView): string {
   const start = [entrypoint ?? stage?.entrypoint, command ?? (entrypoint ? "" : stage?.command)];
   return start.map(lineOf).join(" ").trim();
 }

@@ -7,13 +7,14 @@ import { isYes, itemsOf, type Questions, refuse, say, warn } from "../questions"
 import { developmentBuilds } from "./builds";
 import { dataDeletionWarnings, developmentCommands, developmentMode, suggestImagePorts } from "./commands";
 import { copiedSecrets } from "./copied-secrets";
-import { dataStoreFiles, imageVolumes } from "./data-stores";
+import { dataStoreFiles, directAddresses, imageVolumes } from "./data-stores";
 import { missingEnvFiles, uncommittedEnvFiles } from "./env-files";
 import { missingCodeWarnings, sourceMounts, staleAssetWarnings } from "./mounts";
 import { suggestNewPasswords } from "./passwords";
 import { privatePorts, profiles, suggestRestartPolicy, tools, unsupportedKeys } from "./services";
 import { signingKeys } from "./signing-keys";
 import { switches } from "./switches";
+import { gracePeriods } from "./workers";
 
 /**
  * Each finder yields suggestions, and changes nothing. It gets the draft with the accepted suggestions of
@@ -37,6 +38,8 @@ const FINDERS: readonly ((draft: Draft) => Iterable<Suggestion>)[] = [
   switches,
   suggestNewPasswords,
   signingKeys,
+  gracePeriods,
+  directAddresses,
   // These only warn.
   developmentMode,
   dataDeletionWarnings,

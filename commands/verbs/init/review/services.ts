@@ -47,7 +47,7 @@ export function* profiles(draft: Draft): Generator<Suggestion> {
 }
 
 /** Returns whether the user makes a service public with `x-ports`, `--service` or `--port`. */
-const isMadePublic = ({ name, declared }: ServiceView, { flags }: Draft): boolean =>
+export const isMadePublic = ({ name, declared }: ServiceView, { flags }: Draft): boolean =>
   "x-ports" in declared ||
   flags.service?.split(":")[0] === name ||
   portsOf(declared).some(({ published }) => published === parseInt(flags.port ?? ""));

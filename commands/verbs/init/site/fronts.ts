@@ -35,7 +35,7 @@ export const isTool = ({ name, software, declared: { entrypoint = [], command } 
 export const isDataStore = (service: ServiceView): boolean =>
   service.software.search(DATA_STORE) === 0 && !isTool(service);
 
-const isApplication = (service: ServiceView): boolean => !isTool(service) && !isDataStore(service);
+export const isApplication = (service: ServiceView): boolean => !isTool(service) && !isDataStore(service);
 const isDashboard = ({ name, declared }: ServiceView): boolean => DASHBOARD.test(`${name} ${declared.image}`);
 
 /** Returns the ports on which a service's image says that it listens. */

@@ -76,3 +76,14 @@ test("a database whose volume is left out gets a warning", async () => {
   await interview({ "compose.yaml": built("", "db: { image: postgres },") }, { Apply: ["1"] });
   expect(printed).toContain("db: is a database without a volume, so its DATA IS LOST");
 });
+
+test.each([
+  ["image: postgres", [], "dnsrr"],
+  ['image: redis, ports: ["6379:6379"]', [], "dnsrr"],
+  ['image: redis, ports: ["6379:6379"]', ["1"], undefined],
+  ["image: redis, deploy: { endpoint_mode: vip }", [], "vip"],
+  ["image: redis, command: redis-cli monitor", [], undefined],
+])("{%s} without the changes %j gets the endpoint mode %s", async (keys, Apply, mode) => {
+  const { services } = await interview({ "compose.yaml": built("", `db: { ${keys} },`) }, { Apply });
+  expect((services.db?.deploy as { endpoint_mode?: string } | undefined)?.endpoint_mode).toBe(mode);
+});

@@ -127,7 +127,7 @@ test("a password stays if a backup tool has it under an unknown name", async () 
 });
 
 test.each([
-  "wait-for-it db:5432 && celery -A shop worker -p shop",
+  "wait-for-it db:5432 && celery -A shop beat -p shop",
   "migrate -database postgres://shop:%@db/shop up",
   "PGPASSWORD=% psql -h db -U shop -d shop",
   "mysqladmin -h db -u shop -p% ping && mkdir -p shop",

@@ -1,0 +1,106 @@
+/** A release lets background jobs finish. */
+import type { Contents } from "../../../../unit/helpers/compose/folder";
+import { APP, built, interview, printed, readBack } from "../../../helpers/init";
+
+/** Returns how a service beside the site is stopped, after `init`. */
+async function stopOf(keys: string, files: Contents = {}, name = "other") {
+  const compose = built("", `${name}: { build: ., ${keys} },`);
+  const { services } = await interview({ "compose.yaml": compose, ...files }, {}, { yes: true });
+  expect(services.web?.stop_grace_period).toBeUndefined();
+  const { command, entrypoint, stop_grace_period: grace, stop_signal: signal, init } = services[name] ?? {};
+  return { command: command ?? entrypoint, grace, signal, init };
+}
+
+test.each([
+  ["bundle exec sidekiq", "bundle exec sidekiq --timeout 290"],
+  [
+    "bin/sidekiq -C config/sidekiq.yml -q sidekiq",
+    "bin/sidekiq --timeout 290 -C config/sidekiq.yml -q sidekiq",
+  ],
+  [
+    ["bundle", "exec", "sidekiq", "-c", "5"],
+    ["bundle", "exec", "sidekiq", "--timeout", "290", "-c", "5"],
+  ],
+  ['sh -c "bundle exec sidekiq"', 'sh -c "exec bundle exec sidekiq --timeout 290"'],
+  [
+    `bash -lc 'echo start sidekiq && wait-for -t 5 db; A="b; c" sidekiq 2>&1'`,
+    `bash -lc 'echo start sidekiq && wait-for -t 5 db; A="b; c" exec sidekiq --timeout 290 2>&1'`,
+  ],
+  [
+    ["/bin/sh", "-c", "rm -f tmp/sidekiq.pid\nexec sidekiq -c $$THREADS\n"],
+    ["/bin/sh", "-c", "rm -f tmp/sidekiq.pid\nexec sidekiq --timeout 290 -c $THREADS\n"],
+  ],
+  ["dramatiq app --queues a b", "dramatiq --worker-shutdown-timeout 290000 app --queues a b"],
+  ["sh -c 'sleep 5 && celery -A shop worker'", "sh -c 'sleep 5 && exec celery -A shop worker'"],
+  ...[
+    "sidekiq -t 25",
+    "bundle exec good_job start",
+    "celery --app shop worker",
+    "rq worker high",
+    "php artisan queue:work --timeout=90",
+    "php artisan horizon",
+  ].map(command => [command, command]),
+])("%j gets five minutes, and becomes %j", async (written, command) => {
+  expect(await stopOf(`command: ${JSON.stringify(written)}`)).toEqual({ command, grace: "5m" });
+  expect(printed).not.toContain("warning: other");
+});
+
+test.each([
+  ["command: sidekiq, stop_grace_period: 1m30s", "sidekiq --timeout 80", "1m30s"],
+  ["command: sidekiq, stop_grace_period: 30s", "sidekiq", "30s"],
+  ["command: sidekiq, stop_grace_period: 20s", "sidekiq --timeout 10", "20s"],
+  ["command: sidekiq --timeout=600", "sidekiq --timeout=600", "610s"],
+  ["command: sidekiq -t 60, stop_grace_period: 1m", "sidekiq -t 60", "70s"],
+  ["command: sidekiq -t 55, stop_grace_period: 1m", "sidekiq -t 55", "1m"],
+  ["entrypoint: sidekiq", "sidekiq --timeout 290", "5m"],
+  ["command: good_job, environment: [GOOD_JOB_SHUTDOWN_TIMEOUT=590]", "good_job", "10m"],
+  ["command: php artisan queue:work --timeout=900", "php artisan queue:work --timeout=900", "910s"],
+])("{%s} gets the command %j and the grace period %s", async (keys, command, grace) =>
+  expect(await stopOf(keys)).toEqual({ command, grace }),
+);
+
+test("a command keeps its variables", async () => {
+  const compose = built("", 'other: { build: ., command: "sidekiq -c ${THREADS:-5}" },');
+  await interview({ "compose.yaml": compose }, {}, { yes: true });
+  expect(readBack({ THREADS: "9" }).services.other?.command).toBe("sidekiq --timeout 290 -c 9");
+});
+
+test.each<[string, Contents, string]>([
+  ["sidekiq", { "config/sidekiq.yml": ":concurrency: 5\r\n:timeout: 400\r\n" }, "410s"],
+  ["bin/jobs", { "config/application.rb": "config.solid_queue.shutdown_timeout = 10.minutes" }, "610s"],
+])("the timeout in the files of %s stays", async (command, files, grace) => {
+  expect(await stopOf(`command: ${command}`, files)).toEqual({ command, grace });
+  expect(printed).not.toContain("warning: other");
+});
+
+test.each<[string, Contents, string]>([
+  ["./bin/jobs", {}, "config.solid_queue.shutdown_timeout = 290.seconds"],
+  ["./worker.sh", { "worker.sh": "exec sidekiq" }, "Add `--timeout 290` where your script starts Sidekiq"],
+  ["sh -c 'rq worker | tee log'", {}, "does not pass the stop signal on to RQ"],
+])("%s needs an edit by the user", async (command, files, advice) => {
+  expect(await stopOf(`command: "${command}"`, files)).toEqual({ command, grace: "5m" });
+  expect(printed).toContain(advice);
+});
+
+test.each([
+  ["rake resque:work", "ruby", "SIGQUIT"],
+  ["python manage.py run_huey", "python", "SIGINT"],
+  ["php artisan horizon", "php:8-fpm", "SIGTERM"],
+])("%s in %s is stopped with %s", async (command, base, signal) => {
+  const files = { Dockerfile: APP.Dockerfile.replace("node", base) };
+  expect(await stopOf(`command: "${command}"`, files)).toEqual({ command, grace: "5m", signal });
+});
+
+test.each([
+  ["worker", "command: node main.js"],
+  ["mailer", "command: node mail.js, restart: always"],
+])("the unknown worker %s cannot ignore the signal", async (name, keys) =>
+  expect(await stopOf(keys, {}, name)).toMatchObject({ grace: "5m", init: true }),
+);
+
+test.each([
+  "command: celery -A shop beat",
+  "command: gunicorn --workers 3 app",
+  "command: rake db:migrate",
+  "command: node api.js, restart: always, expose: [4000]",
+])("{%s} is no worker", async keys => expect((await stopOf(keys)).grace).toBeUndefined());
