@@ -1,4 +1,5 @@
 /** A release lets background jobs finish. */
+import type { Command } from "../../../../../commands/verbs/init/review/worker-commands";
 import type { Contents } from "../../../../unit/helpers/compose/folder";
 import { APP, built, interview, printed, readBack } from "../../../helpers/init";
 
@@ -11,7 +12,7 @@ async function stopOf(keys: string, files: Contents = {}, name = "other") {
   return { command: command ?? entrypoint, grace, signal, init };
 }
 
-test.each([
+test.each<[Command, Command]>([
   ["bundle exec sidekiq", "bundle exec sidekiq --timeout 290"],
   [
     "bin/sidekiq -C config/sidekiq.yml -q sidekiq",
@@ -39,7 +40,7 @@ test.each([
     "rq worker high",
     "php artisan queue:work --timeout=90",
     "php artisan horizon",
-  ].map(command => [command, command]),
+  ].map((command): [Command, Command] => [command, command]),
 ])("%j gets five minutes, and becomes %j", async (written, command) => {
   expect(await stopOf(`command: ${JSON.stringify(written)}`)).toEqual({ command, grace: "5m" });
   expect(printed).not.toContain("warning: other");
