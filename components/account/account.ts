@@ -3,6 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { reasonOf, UserError } from "../common/errors";
 import { log } from "../common/log";
+import { record } from "../common/run-record";
 import type { AccountDroplet, Image, Size } from "./checks";
 import { RENEW_TOKEN, TOKEN_EXPIRED } from "./token";
 
@@ -39,9 +40,14 @@ export class Account {
 
   /** Lists the droplet sizes that DigitalOcean offers, or returns `undefined` if the request fails. */
   public sizes(): Promise<Size[] | undefined> {
-    return optionalQuery("the sizes", "sizes:read", async () => [
-      ...(await digitalocean.getSizes({}, this.opts)).sizes,
-    ]);
+    return optionalQuery("the sizes", "sizes:read", async () => {
+      const { sizes } = await digitalocean.getSizes({}, this.opts);
+      record({
+        kind: "prices",
+        bySize: Object.fromEntries(sizes.map(size => [size.slug, size.priceMonthly])),
+      });
+      return [...sizes];
+    });
   }
 
   public limits(): Promise<Limits | undefined> {

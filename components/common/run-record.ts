@@ -1,6 +1,6 @@
 /**
  * A file in which the program records for `deploy` what a run was based on. Unlike a message, the file is
- * neither masked nor sent to Pulumi's backend. The CLI loads this file too, so it imports no library.
+ * neither masked nor sent to Pulumi's backend, so it lies in a private folder. The CLI loads this file too, so it imports no library.
  */
 import { appendFileSync, existsSync } from "node:fs";
 import * as path from "node:path";
@@ -14,6 +14,10 @@ export type RecordEntry =
   | { readonly kind: "file"; readonly file: string; readonly time: number }
   /** The program has read a build's files. The paths are absolute. */
   | { readonly kind: "build"; readonly context: string; readonly dockerfile?: string; readonly time: number }
+  /** The update will build an image. `planned` is a `PlannedBuild` of applications/stack/build/ahead.ts. */
+  | { readonly kind: "planned-build"; readonly planned: object }
+  /** The program has read the monthly price of each droplet size, in US dollars. */
+  | { readonly kind: "prices"; readonly bySize: Readonly<Record<string, number>> }
   /** The program has compared the checkout with this commit, and has logged a warning. */
   | { readonly kind: "checkout-warning"; readonly commit: string };
 

@@ -4,6 +4,7 @@
  * No Pulumi process runs while the question is open. A waiting update would hold the lock, and would save its old state
  * at its end, even if a colleague has broken that lock and has deployed in the meantime.
  */
+import { buildAhead, type PlannedBuild } from "../../../components/applications/stack/build/ahead";
 import { addStackFlag, DESCRIBE_VARIABLE } from "../../../components/common/advice";
 import { stackFiles } from "../../../components/common/pulumi-stacks";
 import { announcedStack, EXIT_PROBLEM, report } from "../../common/print";
@@ -13,8 +14,9 @@ import { promptIfPassphraseMissing, pulumi, type Source, withAdvice } from "../.
 import { readConfig } from "../../pulumi/config";
 import { describeExcess } from "../../pulumi/config-size";
 import { adviceForLogin } from "../../pulumi/login";
+import { Costs } from "./costs";
 import { describeEdits, type Edit, keepsChanging, watchFiles } from "./edits";
-import { runEngine } from "./engine";
+import { type Listener, runEngine } from "./engine";
 import { History } from "./history";
 import { installedVersionWarning } from "./installed-version";
 import { Narrator } from "./narrator";
@@ -30,6 +32,17 @@ interface Run {
   readonly env?: NodeJS.ProcessEnv;
   /** Set if the run's summary must warn of an outdated checkout. */
   readonly history?: History;
+  /** Gets each event, besides the narrator. */
+  readonly onEvent?: Listener["onEvent"];
+}
+
+/** A preview that has succeeded. */
+interface Preview {
+  /** Names the Pulumi stack of the preview. */
+  readonly source: Source;
+  readonly screen: Screen;
+  readonly record: RunRecord;
+  readonly history: History;
 }
 
 export async function main(source: Source, { yes }: { readonly yes?: boolean }): Promise<void> {
@@ -73,11 +86,27 @@ async function updateAfterQuestion(source: Source, previousEdits: readonly Edit[
 
   // A screen prints no line twice, so each preview needs a new screen.
   const screen = new Screen();
-  const preview = { args: ["preview"], env: record.env, history };
+  const costs = new Costs();
+  const preview = { args: ["preview"], env: record.env, history, onEvent: costs.onEvent };
   const previewStatus = await runPulumi(source, new Narrator(screen, true), preview);
   if (previewStatus !== 0) return previewStatus;
 
-  const previewed = await namedSource;
+  const difference = costs.describe(record.entries("prices")[0]?.bySize);
+  if (difference) screen.paragraph(difference);
+
+  const previewed = { source: await namedSource, screen, record, history };
+  const outcome = await whileBuilding(record, () => askAndUpdate(previewed, previousEdits));
+  return typeof outcome === "number" ? outcome : updateAfterQuestion(previewed.source, outcome);
+}
+
+/**
+ * Prompts for confirmation, and runs the update. Returns the exit status. If the preview is outdated by the time of the
+ * answer, returns the files that have changed instead.
+ */
+async function askAndUpdate(
+  { source, screen, record, history }: Preview,
+  previousEdits: readonly Edit[],
+): Promise<number | Edit[]> {
   const answer = confirm();
   const findEdits = watchFiles(record);
   if (!(await answer)) {
@@ -87,7 +116,7 @@ async function updateAfterQuestion(source: Source, previousEdits: readonly Edit[
 
   const isUpdated = await screen.whileWaiting(
     () => READING_HISTORY,
-    () => history.hasNewEntry(previewed),
+    () => history.hasNewEntry(source),
   );
   const edits = findEdits();
   if (isUpdated || edits.some(edit => !keepsChanging(edit, previousEdits))) {
@@ -95,7 +124,7 @@ async function updateAfterQuestion(source: Source, previousEdits: readonly Edit[
       ? "The Pulumi stack was updated after the preview had begun"
       : describeEdits(edits);
     screen.paragraph(`${cause}. Nothing was deployed, and a new preview follows.\n`);
-    return updateAfterQuestion(previewed, edits);
+    return edits;
   }
 
   const update = new Narrator(screen, false);
@@ -103,7 +132,20 @@ async function updateAfterQuestion(source: Source, previousEdits: readonly Edit[
     update.warn(
       `${describeEdits(edits)}, as it did during the previous question. This deployment includes that change. If your image needs no such file, add the file to .dockerignore`,
     );
-  return runPulumi(previewed, update, { args: UP });
+  return runPulumi(source, update, { args: UP });
+}
+
+/** Calls `act` while this machine builds the images that a preview has planned. The builds end with `act`. */
+async function whileBuilding<Result>(record: RunRecord, act: () => Promise<Result>): Promise<Result> {
+  const stopper = new AbortController();
+  const builds = record.entries("planned-build").map(({ planned }) => planned as PlannedBuild);
+  const building = buildAhead(builds, stopper.signal);
+  try {
+    return await act();
+  } finally {
+    stopper.abort();
+    await building;
+  }
 }
 
 /** Names the selected Pulumi stack, because the user may select another Pulumi stack while the question is open. */
@@ -117,12 +159,20 @@ async function withStackName(source: Source): Promise<Source> {
  * passphrase, and then tries again.
  */
 async function runPulumi(source: Source, narrator: Narrator, run: Run): Promise<number> {
-  const { args, env = {}, history } = run;
+  const { args, env = {}, history, onEvent } = run;
   const { screen } = narrator;
   const stackFlag = source.stack === undefined ? [] : ["--stack", source.stack];
+  const listener: Listener = {
+    onEvent: event => {
+      narrator.onEvent(event);
+      onEvent?.(event);
+    },
+    onText: line => narrator.onText(line),
+    onInterrupt: () => narrator.onInterrupt(),
+  };
   const { status, errors } = await screen.whileWaiting(
     () => narrator.awaited(),
-    () => runEngine([...args, ...stackFlag], env, narrator),
+    () => runEngine([...args, ...stackFlag], env, listener),
   );
   if (status !== 0 && !narrator.hasBegun && (await promptIfPassphraseMissing(errors))) {
     narrator.start = Date.now();

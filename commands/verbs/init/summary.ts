@@ -3,6 +3,7 @@ import * as path from "node:path";
 
 import { isCommitted } from "../../../components/common/git";
 import { quote } from "../../../components/common/quote";
+import { BALANCER_PRICE } from "../../common/prices";
 import type { Answers } from "./answers";
 import type { Draft } from "./draft/draft";
 import { envFilesOf } from "./draft/env-files";
@@ -10,7 +11,6 @@ import { OVERRIDE_FILE } from "./draft/override";
 import { titleOf } from "./draft/suggestion";
 import { displayPath } from "./local-files";
 import type { Project } from "./project";
-import { BALANCER_PRICE } from "./site/site";
 
 /** Returns the text that `init` prints at its end: what was configured, what to check, and the next command. */
 export function summary({ dir, name, stack }: Project, answers: Answers): string {

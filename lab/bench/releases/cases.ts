@@ -11,6 +11,8 @@ export interface Case {
   readonly command: string;
   /** Whether the command needs a terminal, and prompts for a confirmation. */
   readonly prompts?: boolean;
+  /** The seconds between the prompt and its answer. @default 0 */
+  readonly readingSeconds?: number;
   /** The released commit with which the current code is compared. */
   readonly baseline: string;
 }
@@ -27,6 +29,14 @@ export const CASES = {
     title: "`deploy --yes`, a source line",
     change: "source",
     command: `${DEPLOY} --yes`,
+    baseline: LAST_RELEASE,
+  },
+  build: {
+    title: "`deploy`, a build of 10 s, an answer after 3 s",
+    change: "slow build",
+    command: DEPLOY,
+    prompts: true,
+    readingSeconds: 3,
     baseline: LAST_RELEASE,
   },
   // The preview of 0.8.0 is faster than that of 0.9.0.

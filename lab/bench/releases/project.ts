@@ -26,7 +26,7 @@ httpd -f -p 8000 -h /tmp &
 wait
 `;
 
-export type Change = "variable" | "source";
+export type Change = "variable" | "source" | "slow build";
 
 export class Project {
   /** The folder of the Pulumi project. */
@@ -34,7 +34,8 @@ export class Project {
   public env: Readonly<Record<string, string>> = {};
   public site: Site;
   private readonly domain: string;
-  private readonly revisions: Record<Change, number> = { variable: 0, source: 0 };
+  private readonly revisions: Record<"variable" | "source", number> = { variable: 0, source: 0 };
+  private isBuildSlow = false;
   private hasWorker = false;
 
   /** @param name - The cluster's name. */
@@ -91,7 +92,8 @@ export class Project {
 
   /** Commits a change of the application, without releasing the change. */
   public async edit(change: Change): Promise<void> {
-    this.revisions[change]++;
+    this.revisions[change === "variable" ? change : "source"]++;
+    if (change !== "variable") this.isBuildSlow = change === "slow build";
     await this.commit();
   }
 
@@ -119,7 +121,6 @@ export class Project {
     await this.save({
       "deploy/Pulumi.yaml": template.replace("${PROJECT}", "shop"),
       "deploy/Pulumi.prod.yaml": stringify({ config }),
-      Dockerfile: DOCKERFILE,
       ".dockerignore": "*\n!server.sh\n",
       ".gitignore": "node_modules\n",
     });
@@ -135,6 +136,7 @@ export class Project {
     };
     await this.save({
       "compose.yaml": stringify({ services: { web } }),
+      Dockerfile: DOCKERFILE + (this.isBuildSlow ? "RUN sleep 10\n" : ""),
       "server.sh": serverScript(this.revisions.source),
     });
     await this.run(`git add --all

@@ -13,7 +13,8 @@ const VISIT_MS = 100;
 const LIMITS = { seconds: 400, megabytes: 4000 };
 const QUESTION = "(yes/no)";
 
-export async function sampleRelease(project: Project, { change, command, prompts }: Case): Promise<Sample> {
+export async function sampleRelease(project: Project, release: Case): Promise<Sample> {
+  const { change, command, prompts, readingSeconds = 0 } = release;
   await project.edit(change);
 
   const started = performance.now();
@@ -34,7 +35,7 @@ export async function sampleRelease(project: Project, { change, command, prompts
     prompts ? inTerminal : ["sh", "-c", command],
     { cwd: project.cwd, env: project.env },
     LIMITS,
-    prompts ? confirmAtOnce : undefined,
+    prompts ? child => confirmAfter(readingSeconds, child) : undefined,
   );
   const outages = await visitor.stop();
 
@@ -45,11 +46,11 @@ export async function sampleRelease(project: Project, { change, command, prompts
   return { live, end: seconds, cpuSeconds, megabytes, outages: outages.length };
 }
 
-function confirmAtOnce({ stdin, stdout }: ChildProcess): void {
+function confirmAfter(seconds: number, { stdin, stdout }: ChildProcess): void {
   let screen = "";
   stdout?.on("data", (chunk: Buffer) => {
     if (screen.includes(QUESTION)) return;
     screen += chunk.toString();
-    if (screen.includes(QUESTION)) stdin?.write("yes\r");
+    if (screen.includes(QUESTION)) setTimeout(() => stdin?.write("yes\r"), seconds * 1000);
   });
 }

@@ -3,6 +3,7 @@ import { Dns, type SwarmIngressArgs } from "../../../../components/applications/
 import type { Compose } from "../../../../components/applications/stack/compose/compose";
 import { urlAt } from "../../../../components/network/ports";
 import type { Api } from "../../../common/api";
+import { BALANCER_PRICE } from "../../../common/prices";
 import type { Draft } from "../draft/draft";
 import { apply } from "../draft/verify";
 import type { ServiceView, View } from "../draft/view";
@@ -19,9 +20,6 @@ import {
   warnOfKeptProxy,
   warnOfPlainHttp,
 } from "./tls-proxy";
-
-/** In US dollars a month. The API has no prices of load balancers. */
-export const BALANCER_PRICE = 12;
 
 export interface Site {
   readonly draft: Draft;

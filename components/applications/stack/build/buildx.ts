@@ -1,10 +1,10 @@
 /**
  * Builds images with `docker buildx`, on the machine that runs Pulumi and with the user's own registry logins.
+ * The CLI loads this file too, so it imports no library.
  */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import * as path from "node:path";
 
-import { reasonOf, UserError } from "../../../common/errors";
 import type { Build } from "../compose/translate/builds";
 
 const BUILD_SECONDS = 3600;
@@ -85,8 +85,29 @@ export function isDockerStopped(): boolean {
  * Returns whether an image exists in its registry. Returns false if the registry is unreachable; the push that follows
  * then fails and reports the cause.
  */
-export async function isPushed(image: string): Promise<boolean> {
-  return (await docker(["buildx", "imagetools", "inspect", "--raw", image], QUERY_SECONDS)).succeeded;
+export async function isPushed(image: string, signal?: AbortSignal): Promise<boolean> {
+  const args = ["buildx", "imagetools", "inspect", "--raw", image];
+  return (await docker(args, QUERY_SECONDS, { signal })).succeeded;
+}
+
+/**
+ * Returns whether all nodes of the selected builder are on this machine. Any other builder, such as the engine of a
+ * Docker context for the swarm, receives the files of a build.
+ */
+export async function isBuilderLocal(signal: AbortSignal): Promise<boolean> {
+  const query = async (...args: string[]) => {
+    const { succeeded, output } = await docker(args, QUERY_SECONDS, { signal });
+    return succeeded ? output : "";
+  };
+  // An endpoint is a URL, or the name of a Docker context.
+  const urlOf = async (endpoint: string) =>
+    endpoint.includes("://")
+      ? endpoint
+      : query("context", "inspect", "--format={{.Endpoints.docker.Host}}", endpoint);
+
+  const nodes = [...(await query("buildx", "inspect")).matchAll(/^Endpoint: +(\S+)/gm)];
+  const urls = await Promise.all(nodes.map(([, endpoint = ""]) => urlOf(endpoint)));
+  return urls.length > 0 && urls.every(url => /^(unix|npipe):\/\//m.test(url));
 }
 
 /** One image to build. */
@@ -113,30 +134,6 @@ export class BuildError extends Error {
   ) {
     super(message);
   }
-}
-
-/**
- * Calls `build` for all images in parallel.
- * @throws UserError that lists the failed builds.
- */
-export async function buildAll(
-  errorPrefix: string,
-  runs: readonly BuildRun[],
-  build: (run: BuildRun) => Promise<unknown>,
-): Promise<void> {
-  const failures = await Promise.all(
-    runs.map(run =>
-      build(run).then(
-        () => "",
-        (error: unknown) =>
-          `\n  - services.${run.service}.build: ${run.hide(error instanceof BuildError ? error.message : reasonOf(error))}`,
-      ),
-    ),
-  );
-  if (failures.some(Boolean))
-    throw new UserError(
-      `${errorPrefix}: a build has failed, so the stack was not changed${failures.join("")}`,
-    );
 }
 
 /** Quotes a field of an option such as `--secret`, which buildx reads as CSV. */

@@ -10,6 +10,7 @@ import { raise, type ValidationError } from "../../../common/errors";
 import { CLUSTER_REPOSITORY, storeRepository } from "../../../common/image-store";
 import { describesChanges, log, logActivity, logMessage } from "../../../common/log";
 import { stackChecks } from "../../../common/run";
+import { record } from "../../../common/run-record";
 import type { ProgramCluster } from "../../../ssh/access";
 import { surroundings } from "../../../surroundings/surroundings";
 import type { Compose } from "../compose/compose";
@@ -17,7 +18,9 @@ import { HIDDEN } from "../compose/load/variables";
 import type { Build } from "../compose/translate/builds";
 import type { Tree } from "../compose/tree";
 import type { Hazard } from "../hazard";
-import { buildAll, type BuildRun, isDockerStopped, isPushed, runBuild, whyNoBuildx } from "./buildx";
+import type { PlannedBuild } from "./ahead";
+import { buildAll } from "./build-all";
+import { type BuildRun, isDockerStopped, isPushed, runBuild, whyNoBuildx } from "./buildx";
 import { ignoreFileOf } from "./context";
 import { InvalidPattern } from "./dockerignore";
 import { Hasher } from "./hash";
@@ -101,7 +104,9 @@ export async function provideImages(
     for (const warning of uncommittedFileWarnings(service, build, hasher.contextOf(build).entries))
       void log.warn(warning, parent);
   if (pulumi.runtime.isDryRun()) {
-    for (const { service, image } of changed) {
+    for (const { service, image, build, pulls } of changed) {
+      const planned: PlannedBuild = { service, image, build, pulls, usesRegistry: !usesStore };
+      record({ kind: "planned-build", planned });
       const text = `services.${service}.build: will build ${image}, unless the ${usesStore ? "cluster" : "registry"} already has it`;
       logMessage(parent, { kind: "plan", text }, text);
     }

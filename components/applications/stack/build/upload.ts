@@ -15,7 +15,8 @@ import { mayBeCluster, type ProgramCluster } from "../../../ssh/access";
 import { type Login, NO_CONNECTION, RemoteError } from "../../../ssh/remote-program";
 import { surroundings } from "../../../surroundings/surroundings";
 import type { Compose } from "../compose/compose";
-import { buildAll, type BuildRun } from "./buildx";
+import { buildAll } from "./build-all";
+import type { BuildRun } from "./buildx";
 import { buildAndExport, cacheFolder, type ExportedImage } from "./exported";
 import { type EarlyStore, Store } from "./store";
 

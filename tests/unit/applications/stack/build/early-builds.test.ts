@@ -5,6 +5,8 @@ import type { BuildRun } from "../../../../../components/applications/stack/buil
 import * as exported from "../../../../../components/applications/stack/build/exported";
 import { Store } from "../../../../../components/applications/stack/build/store";
 import { Upload } from "../../../../../components/applications/stack/build/upload";
+import * as records from "../../../../../components/common/run-record";
+import { commit, deployShop, useCheckout } from "../../../helpers/deployments";
 
 afterEach(() => jest.restoreAllMocks());
 
@@ -37,5 +39,27 @@ describe("an early build", () => {
     const { build, send } = start(new Promise(() => undefined), []);
     await send();
     expect(build.mock.calls[0]?.[0].signal?.aborted).toBe(true);
+  });
+});
+
+describe("a preview", () => {
+  useCheckout();
+  const plannedBy = async (run: Promise<unknown>) => {
+    const record = jest.spyOn(records, "record");
+    await run;
+    return record.mock.calls.flatMap(([entry]) => (entry.kind === "planned-build" ? entry.planned : []));
+  };
+  const args = { build: { repository: "registry.example.com/shop" } };
+
+  test("records each image that the update will build", async () => {
+    const compose = { services: { web: { build: "." }, worker: { build: "." } } };
+    commit({ "compose.yaml": JSON.stringify(compose), Dockerfile: "FROM scratch\n" });
+    expect(await plannedBy(deployShop({ args, preview: true }))).toMatchObject([
+      { service: "web", usesRegistry: true, build: { context: process.cwd() } },
+    ]);
+
+    const last = await deployShop({ args });
+    jest.restoreAllMocks();
+    expect(await plannedBy(deployShop({ args, last, preview: true }))).toEqual([]);
   });
 });
