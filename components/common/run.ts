@@ -34,6 +34,9 @@ export const stackChecks = oncePerRun((): Promise<void>[] => []);
 /** The deployments of the stacks that the program has declared so far. The removal of an own host waits for them. */
 export const stackDeployments = oncePerRun((): Promise<unknown>[] => []);
 
+/** For each stack that the program has declared so far, a function that returns the names of its services in the swarm. */
+export const stackServices = oncePerRun((): (() => Promise<string[] | undefined>)[] => []);
+
 /**
  * Awaits a Pulumi input and returns its value, or `undefined` if the value is unknown during a preview. A plain `apply`
  * cannot do this, because Pulumi skips the callback for an unknown value.

@@ -17,6 +17,7 @@ import { missingVolumes, warnOfDroplets } from "./console-changes";
 import { refuseUnguardedRemovals } from "./deletion-protection";
 import { refuseToCutEncryptedNetworks } from "./encrypted-networks";
 import { refuseFixedSettings } from "./fixed-settings";
+import { noteIdleWorkers } from "./idle-workers";
 import { refuseToDropImages } from "./image-store";
 import { checkManagers } from "./lost-managers";
 import { type CheckedVolumes, checkVolumes } from "./lost-volumes";
@@ -63,6 +64,8 @@ export async function runPreflightChecks(
   const missing = await missingVolumes(wanted, existingCluster);
   const volumes = await checkVolumes(wanted, existingCluster, missing);
   await checkNewDroplets(wanted, existingCluster);
+  // This waits for the stacks, which may wait for the cluster.
+  void noteIdleWorkers(wanted, existingCluster, swarm);
 
   // Before a new cluster gets droplets, wait for the checks of its Docker stacks.
   if (last.droplets.size === 0) await Promise.all(stackChecks());

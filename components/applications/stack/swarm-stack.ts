@@ -7,7 +7,7 @@ import { introduceProgram } from "../../common/deploy-session";
 import { log, logMessage } from "../../common/log";
 import { sortUnknownKeys } from "../../common/misplaced";
 import { integer, Reader } from "../../common/reader";
-import { known, stackDeployments } from "../../common/run";
+import { known, stackDeployments, stackServices } from "../../common/run";
 import { adviceOf } from "../../last-state/advice";
 import { followAliases } from "../../last-state/components";
 import { historyOf, registerStack } from "../../last-state/stacks";
@@ -96,6 +96,7 @@ export class SwarmStack extends pulumi.ComponentResource {
 
       const plan = planOf(context);
       sampleKeys = plan.real.sampleKeys;
+      if (!proxyStacks().has(name)) stackServices().push(() => serviceNamesOf(nameInSwarm, plan));
       announceUrls(context, plan.real);
       return servicesOf(context, plan, deploy(context, plan, removal(context)));
     });
@@ -110,6 +111,11 @@ export class SwarmStack extends pulumi.ComponentResource {
       advice: this.services.apply(() => adviceOf(this)),
     });
   }
+}
+
+async function serviceNamesOf(stack: string, plan: Plans.Plan): Promise<string[] | undefined> {
+  const compose = await known(plan.redacted);
+  return compose && Object.keys(compose.file.services).map(service => `${stack}_${service}`);
 }
 
 /**
