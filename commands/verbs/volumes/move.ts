@@ -3,6 +3,7 @@
  * that the move is possible, and updates the node labels that record the data's location.
  */
 import { CommandFailed, messageOf } from "../../common/process";
+import { confirm } from "../../common/prompt";
 import { nodeOf } from "../../pulumi/cluster";
 import { Disk } from "../../remote/disk";
 import { Manager } from "../../remote/manager";
@@ -12,7 +13,12 @@ import { transfer } from "./transfer";
 
 type Plan =
   | { readonly isThere: true; readonly old: readonly string[] }
-  | { readonly from: string; readonly names: readonly string[]; readonly uncreated: readonly string[] };
+  | {
+      readonly from: string;
+      readonly names: readonly string[];
+      readonly uncreated: readonly string[];
+      readonly stops: readonly string[];
+    };
 
 interface Outcome {
   /** The services whose placement constraints exclude the new node. */
@@ -26,12 +32,20 @@ interface Outcome {
  * Moves a volume or host path to another node. All other volumes and paths of the services that use it are moved too.
  *
  * @param from - The node to move from, if the volume or path exists on several nodes.
+ * @param asks - Whether to ask for confirmation before a service is stopped.
  * @throws CommandFailed if the move fails. The message says whether the services now use the old or the new node's data.
  */
-export async function move(session: Session, name: string, to: string, from?: string): Promise<void> {
+export async function move(
+  session: Session,
+  name: string,
+  to: string,
+  from?: string,
+  asks = false,
+): Promise<void> {
   const { cluster, report } = session;
   const target = new Disk(session, nodeOf(cluster, to).hostname);
   const source = from === undefined ? "" : nodeOf(cluster, from).hostname;
+  let warning: string | undefined;
   const oldCopies = await Manager.with(
     session,
     { action: "move", name, to: target.hostname, source },
@@ -44,7 +58,12 @@ export async function move(session: Session, name: string, to: string, from?: st
       }
 
       const origin = new Disk(session, plan.from);
-      const { names, uncreated } = plan;
+      const { names, uncreated, stops } = plan;
+      if (asks && stops.length > 0) {
+        warning = `This stops ${stops.join(", ")} until ${[...names, ...uncreated].join(", ")} can be used on ${target.name}.`;
+        return [];
+      }
+
       // After "go", the manager stops the services. After "done", it starts them on the target.
       const lock = await manager.response<VolumeLock>("go");
       const { stopped } = lock;
@@ -75,6 +94,12 @@ export async function move(session: Session, name: string, to: string, from?: st
     },
   );
   for (const copy of oldCopies) await removeOldCopy(session, copy.name, copy.disk);
+  if (warning === undefined) return;
+
+  // The manager has released its lock, so an open question blocks no deployment. It checks the move again afterwards.
+  report(warning);
+  if (!(await confirm())) throw new CommandFailed("nothing was moved");
+  await move(session, name, to, from);
 }
 
 /** Copies a volume with its labels, or a path, to another node, and compares the checksums of both copies. */

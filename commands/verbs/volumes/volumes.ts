@@ -26,7 +26,9 @@ export async function move(
   node: string,
   { from }: Pick<ExportOptions, "from">,
 ): Promise<void> {
-  await inSession(await clusterToChange(source), session => moveData(session, name, node, from));
+  await inSession(await clusterToChange(source), session =>
+    moveData(session, name, node, from, process.stdin.isTTY),
+  );
 }
 
 /** `volumes export`: writes a volume or path to stdout as a tar archive. */

@@ -55,7 +55,8 @@ def move(name: str, to: str, source: str) -> None:
         group = group_to_move(swarm, origin, name)
         names_to_copy = check_move(swarm, group, target)
         uncreated = [other for other in group.data if other not in names_to_copy]
-        reply({"from": origin.hostname, "names": names_to_copy, "uncreated": uncreated})
+        stops = names_of(group.running_servers)
+        reply({"from": origin.hostname, "names": names_to_copy, "uncreated": uncreated, "stops": stops})
         expect("go")
 
         begin_changes()

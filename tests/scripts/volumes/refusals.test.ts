@@ -66,6 +66,37 @@ describe("volumes move", () => {
     await expectRefusal(host, /has 1 MiB free/, () => move(session, "shop_rows", "web-1", "web-0"));
   });
 
+  test("that the user does not confirm", async () => {
+    const { host, session } = await runningShop();
+    const report = jest.fn();
+    jest.spyOn(terminal, "confirm").mockResolvedValue(false);
+    await expectRefusal(host, /nothing was moved/, () =>
+      move({ ...session, report }, "shop_rows", "web-1", undefined, true),
+    );
+    expect(report).toHaveBeenCalledWith("This stops shop_db until shop_rows can be used on web-1.");
+  });
+
+  test("holds no lock during its question, and moves after a yes", async () => {
+    const { host, session } = await runningShop();
+    const confirm = jest.spyOn(terminal, "confirm").mockImplementation(async () => {
+      // This move changes nothing, but needs the lock.
+      await move(session, "shop_rows", "web-0");
+      return true;
+    });
+    await move(session, "shop_rows", "web-1", undefined, true);
+
+    expect(confirm).toHaveBeenCalledTimes(1);
+    expect(host.engine.specs.placesOf("shop_db")).toEqual(["web-1"]);
+    expect(host.read(inVolume("web-1", "shop_rows", "rows"))).toBe("orders");
+  });
+
+  test("asks nothing if no service has to stop", async () => {
+    const { host, session } = await shop({ "web-0": { labels: { [ROWS]: "here" } } });
+    const confirm = jest.spyOn(terminal, "confirm").mockResolvedValue(false);
+    await move(session, "shop_rows", "web-1", undefined, true);
+    expect([confirm.mock.calls, host.read(inVolume("web-1", "shop_rows", "rows"))]).toEqual([[], "orders"]);
+  });
+
   test("of an abandoned copy without --from", async () => {
     const { host, session } = await shop({ "web-0": abandoned("here") }, "web-2");
     await expectRefusal(host, /only an abandoned copy/, () => move(session, "shop_rows", "web-1"));
