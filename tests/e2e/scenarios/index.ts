@@ -78,6 +78,7 @@ import { PROCEDURES } from "./manual/procedures";
 import { TEAM } from "./manual/team";
 import { WORKFLOW } from "./manual/workflow";
 import { OWN_HOSTS } from "./own-hosts/scenario";
+import { RAILS } from "./rails/daily-work";
 import { COMPOSE_APPLICATIONS } from "./releases/compose-applications";
 import { RANDOM_EDITS } from "./releases/edits";
 import { LIFECYCLE_RULES } from "./releases/lifecycle-rules";
@@ -129,6 +130,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ],
   ...inParts([...GUIDES, ...FIRST_EXAMPLE, ...DEVELOPMENT_FILES, ...DOCS], 1),
   [PROCEDURES],
+  [RAILS],
   [OWN_HOSTS],
   [SHORT_GATE],
   [STATUS],

@@ -194,7 +194,7 @@ export async function sendLogs({ world, reader, site, storage, swarm }: Tutorial
   await swarm("deploy --yes");
 }
 
-/** The lab has no managed databases, so this checks only the tag. */
+/** This checks the tag. The scenario with Rails moves the data. */
 export async function managedDatabase({ world, reader }: Tutorial): Promise<void> {
   await reader.follow(PAGE, "A managed database");
   assert.equal(await taggedDroplets(world), 1);
