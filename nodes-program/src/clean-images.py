@@ -1,5 +1,5 @@
 """Removes images that no container has used for some days, if they can be pulled again. Runs every hour,
-because the engine does not note when an image was last used.
+because the engine does not note when an image was last used. Also removes old asset volumes.
 
 In: days.
 """
@@ -10,6 +10,7 @@ import pathlib
 import re
 import time
 
+from files.assets import remove_forgotten
 from images import PREFIX
 from release.index import protected_images
 from shared.engine import EngineError, Json, ask
@@ -54,6 +55,8 @@ def main(node: str, days: int) -> None:
             # An image that stays is looked at again a day later: registries count requests.
             again = time.time() - (days - 1) * 86400
             os.utime(mark, (again, again))
+    for volume in remove_forgotten():
+        say(node, f"removed {volume}")
 
 
 def is_from_store(image: Json, sources: list[str]) -> bool:

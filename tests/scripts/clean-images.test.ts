@@ -108,3 +108,15 @@ test("a manager keeps the image of a recent release", async () => {
   });
   expect(outcome).toMatchObject({ code: 0, removed: [] });
 });
+
+test("an unused asset volume is removed, unless a deployment may still need it", async () => {
+  const outcome = await clean(PULLED, 1, "sha256:1", host => {
+    host.engine.unusedVolumes = ["old", "prepared"].map(version => ({
+      Name: `digitalocean-swarm-assets.shop_web.${version}`,
+      Labels: { "digitalocean-swarm.assets-of": "shop_web" },
+      Mountpoint: host.write(`${version}/_data/app.css`, "").path(`${version}/_data`),
+    }));
+    utimesSync(host.path("old"), 0, 0);
+  });
+  expect(outcome.removed).toEqual(["remove volumes/digitalocean-swarm-assets.shop_web.old"]);
+});

@@ -15,6 +15,7 @@ from backups.settings import Settings
 from backups.sources import containers, sources_of
 from client.parse import parse_time
 from data.history import deletions
+from model.assets import is_asset_volume
 from model.hashing import hash_of
 from model.mounts import ANONYMOUS
 from model.swarm import Swarm
@@ -77,13 +78,15 @@ def handling_plan_as_worker(bucket: Bucket) -> Iterator[Optional[BackupPlan]]:
 
 
 def local_data_with_times() -> Iterator[tuple[str, float]]:
-    """Yields an identifier and a Unix time for each piece of data on this node, except anonymous volumes.
+    """Yields an identifier and a Unix time for each piece of data on this node, except anonymous volumes
+    and asset volumes.
 
     For a volume: "NAME CREATION_DATE", and its creation time.
     For a container's writable mount: the volume's name or the host path, and the container's start time.
     """
     for volume in ask("GET", "/volumes")["Volumes"] or []:
-        if (created := volume.get("CreatedAt")) and not ANONYMOUS.fullmatch(volume["Name"]):
+        may_be_data = not (ANONYMOUS.fullmatch(volume["Name"]) or is_asset_volume(volume["Name"]))
+        if may_be_data and (created := volume.get("CreatedAt")):
             yield f"{volume['Name']} {created}", datetime.strptime(created, "%Y-%m-%dT%H:%M:%S%z").timestamp()
     for container in containers():
         for name in container.written if container.status != "created" else ():

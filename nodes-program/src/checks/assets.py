@@ -10,6 +10,7 @@ from typing import Optional
 from urllib.parse import urljoin
 
 from checks.visit import SHORT_SECONDS, Page, Visitor, on_same_host
+from shared.service_labels import ASSETS_LABEL
 from shared.words import printable
 
 MOST_ASSETS = 20
@@ -22,6 +23,10 @@ LOCALHOST = r"(?:(?:http|ws)s?:)?//(?:localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1\])
 # With this policy, browsers request `http://` addresses by HTTPS.
 # https://www.w3.org/TR/upgrade-insecure-requests/
 UPGRADE_POLICY = "upgrade-insecure-requests"
+HOW_TO_RESTORE = (
+    "Check that the image has these files, and that no volume hides them. If they belong to the previous"
+    f" release, name their folder in the label `{ASSETS_LABEL}`"
+)
 
 
 @dataclass(frozen=True)

@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from typing import Optional
 from urllib.parse import urlsplit
 
-from checks.assets import is_html, load_assets
+from checks.assets import HOW_TO_RESTORE, is_html, load_assets
 from checks.urls import host_of, port_visitor, proxy_of, served_ports, served_routes
 from checks.visit import NO_RESPONSE, SHORT_SECONDS, Visitor
 from model.swarm import Swarm
@@ -69,6 +69,6 @@ def problem_of(site: Site) -> Optional[Json]:
         "url": site.url,
         "mostlyFail": assets.mostly_fail,
         "what": f"{site.url} {assets.symptom}",
-        "todo": "Check that the image has these files, and that no volume hides them. If this is intended,"
+        "todo": f"{HOW_TO_RESTORE}. If the failure is intended,"
         f' add `{ALLOW_5XX_LABEL}: "{site.key}"` to the `deploy.labels` of {site.service}',
     }

@@ -11,6 +11,7 @@ from client.unavailable import update_unavailable_routes
 from data.abandoned import mark_abandoned_copies
 from data.inventory import take_inventory
 from deploy.apply import notes, report
+from deploy.apply.assets import share_assets
 from deploy.apply.client import StackClient
 from deploy.apply.data_labels import pin_running_services, remove_unused_data_labels
 from deploy.apply.evidence import Finding, closing_lines, findings_of, show_deleted_logs, with_command
@@ -286,6 +287,7 @@ class Deployment:
         if errors := self.written_files.archive_before_deletion(self.facts.is_recovery, self.scans):
             return findings_of(errors)
         self.prepare_volumes()
+        share_assets(self.client, self.monitor, self.plan, self.fallback, self.hand_over_if_requested)
         return self.await_services()
 
     def prepare_volumes(self) -> None:

@@ -10,7 +10,7 @@ from functools import partial
 
 from client.containers import CHECK_LABEL
 from files import FilesError
-from shared.engine import ask
+from shared.engine import Json, ask
 
 COPY_SECONDS = 20
 # How many of the changed files are compared with the volume's.
@@ -21,9 +21,10 @@ Files = Mapping[str, str]
 
 
 @contextmanager
-def opened_image(image: str) -> Iterator[str]:
+def opened_image(image: str, mounts: Sequence[Json] = ()) -> Iterator[str]:
     """Yields the ID of a temporary container that never starts, from which an image's files can be copied."""
-    body = {"Image": image, "Entrypoint": ["/dev/null/read"], "HostConfig": {"NetworkMode": "none"}}
+    host = {"NetworkMode": "none", "Mounts": mounts}
+    body = {"Image": image, "Entrypoint": ["/dev/null/read"], "HostConfig": host}
     container = ask("POST", "/containers/create", {**body, "Labels": {CHECK_LABEL: ""}})["Id"]
     try:
         yield container

@@ -6,6 +6,7 @@ import re
 from typing import Optional
 
 from model.agents import is_agent, is_ingress
+from model.assets import is_asset_mount
 from shared.engine import Json
 from shared.service_labels import is_off
 
@@ -119,7 +120,12 @@ def overlaps(first: str, second: str) -> bool:
 
 
 def mounts_of(spec: Json) -> list[Json]:
-    return list((spec["TaskTemplate"].get("ContainerSpec") or {}).get("Mounts") or [])
+    return mounts_in(spec["TaskTemplate"].get("ContainerSpec") or {})
+
+
+def mounts_in(container: Json) -> list[Json]:
+    """Returns the mounts of a ContainerSpec, without those of asset volumes."""
+    return [mount for mount in container.get("Mounts") or [] if not is_asset_mount(mount)]
 
 
 def is_disposable_mount(mount: Json) -> bool:
@@ -154,7 +160,7 @@ def name_on_node(mount: Json) -> Optional[str]:
         return non_system_path(mount["Source"])
 
     driver = (mount.get("VolumeOptions") or {}).get("DriverConfig") or {}
-    if mount.get("Type") != "volume" or (driver.get("Name") or "local") != "local":
+    if mount.get("Type") != "volume" or (driver.get("Name") or "local") != "local" or is_asset_mount(mount):
         return None
 
     options = driver.get("Options") or {}

@@ -17,6 +17,7 @@ from model.mounts import (
     is_in_memory,
     marked_disposable,
     may_be_pinned,
+    mounts_in,
     mounts_of,
     name_on_node,
     persistent_names_of,
@@ -24,6 +25,7 @@ from model.mounts import (
 )
 from shared.engine import Json
 from shared.service_labels import (
+    ASSETS_LABEL,
     HELPER_OF_LABEL,
     IGNORE_FILES_LABEL,
     IMAGE_CHECK_LABEL,
@@ -149,7 +151,8 @@ class TaskTemplate:
 
     @cached_property
     def mounts(self) -> Sequence[Mount]:
-        return [parse_mount(mount) for mount in self.container.get("Mounts") or []]
+        """The mounts, without those of asset volumes."""
+        return [parse_mount(mount) for mount in mounts_in(self.container)]
 
     @cached_property
     def written(self) -> frozenset[str]:
@@ -243,6 +246,10 @@ class ServiceSpec:
     @property
     def declared_role(self) -> str:
         return declared_role_of(self.body)
+
+    @property
+    def asset_folders(self) -> list[str]:
+        return sorted(set(self.listed(ASSETS_LABEL)))
 
     @property
     def ignored_paths(self) -> list[str]:

@@ -37,6 +37,8 @@ PRE_START_PENDING_LABEL = "digitalocean-swarm.pre-start-pending"
 # On the temporary service that runs a `pre_start` step: the compose name of the service that the step belongs
 # to.
 HELPER_OF_LABEL = "digitalocean-swarm.step-of"
+# Set by users: the image's folders of scripts and styles, separated by commas. See model/assets.py.
+ASSETS_LABEL = "digitalocean-swarm.assets"
 # Set by users: the volumes and paths that the service may stop mounting, separated by commas.
 UNMOUNT_LABEL = "digitalocean-swarm.unmount"
 # Set by users: the paths in the service's containers whose files may be lost, separated by commas.

@@ -59,6 +59,8 @@ export class FakeEngine {
   public readonly asks = new FakeAsks();
   /** The local volumes, each as a line of `docker volume inspect` in disk.sh. */
   public volumes: string[] = [];
+  /** The asset volumes that no container mounts. */
+  public unusedVolumes: object[] = [];
   /** All requests: `GET /swarm`, `docker info --format ...`. */
   public readonly asked: string[] = [];
   /** All changes. One that was made under the membership lock begins with `locked`. */
@@ -182,6 +184,8 @@ export class FakeEngine {
     const [method = "", path = ""] = what.split(" ");
     if (path === "/_ping") return "OK";
     if (path === "/info") return this.info();
+    if (path === "/volumes" && query.has("filters")) return { Volumes: this.unusedVolumes };
+    if (what.startsWith("DELETE /volumes/")) return void this.changes.push(`remove ${path.slice(1)}`);
     if (path === "/volumes") return { Volumes: this.volumes.map(() => ({ Mountpoint: "" })) };
     if (path.startsWith("/volumes/")) throw refuse("no such volume", 404);
     if (this.objects.has(path)) return this.objects.route(method, path, body, query);

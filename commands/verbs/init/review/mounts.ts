@@ -21,6 +21,7 @@ import { containerEnvFilesOf, type OpenedFile } from "../draft/env-files";
 import { type Change, combine, mountText, type Suggestion } from "../draft/suggestion";
 import type { ServiceView } from "../draft/view";
 import { ASSET_FOLDER, DEPENDENCY_FOLDER, PROXY } from "../guesses";
+import { ASSETS_LABEL } from "./assets";
 import { displayPath, pathsIn } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { startScriptOf } from "./commands";
@@ -251,7 +252,7 @@ export function* staleAssetWarnings({ view }: Draft): Generator<Suggestion> {
         yield {
           where: name,
           what: `the volume ${source} gets the image's files at ${target} only in the first release`,
-          fix: "Make sure that the service copies its assets into that volume at each start",
+          fix: `If only this service serves the files, replace the volume with the label \`${ASSETS_LABEL}: ${target}\`. Otherwise copy the files into the volume at each start`,
         };
     }
 }

@@ -4,6 +4,7 @@ import { OVERRIDE_FILE } from "../draft/override";
 import { type Suggestion, titleOf } from "../draft/suggestion";
 import { tryToApply } from "../draft/verify";
 import { isYes, itemsOf, type Questions, refuse, say, warn } from "../questions";
+import { assetFolders } from "./assets";
 import { developmentBuilds } from "./builds";
 import { dataDeletionWarnings, developmentCommands, developmentMode, suggestImagePorts } from "./commands";
 import { copiedSecrets } from "./copied-secrets";
@@ -33,6 +34,7 @@ const FINDERS: readonly ((draft: Draft) => Iterable<Suggestion>)[] = [
   sourceMounts,
   dataStoreFiles,
   imageVolumes,
+  assetFolders,
   uncommittedEnvFiles,
   copiedSecrets,
   switches,

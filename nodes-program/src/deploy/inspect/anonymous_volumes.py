@@ -39,7 +39,7 @@ def new_volume_warnings(
     existing: the paths at which the running containers have anonymous volumes."""
     key = key_of(spec.name, spec.stack)
     mounts = {mount.path: mount for mount in spec.template.mounts}
-    of_image = {posixpath.normpath(path) for path in image.paths} - mounts.keys()
+    of_image = {posixpath.normpath(path) for path in image.paths} - {*mounts, *spec.asset_folders}
     of_file = {path for path, mount in mounts.items() if mount.kind == "volume" and not mount.source}
 
     for path in sorted({*of_image, *of_file}.difference(existing)):

@@ -9,6 +9,7 @@ from deploy.model.facts import Facts
 from deploy.model.request import Request
 from deploy.plan.actions import plan_service, with_changing_dependencies
 from deploy.plan.aliases import IsolationPlan, isolate, plan_isolation
+from deploy.plan.assets import with_asset_volumes
 from deploy.plan.drafts import Draft, draft_services, written_specs
 from deploy.plan.encryption import EncryptionCheck, check_encryption
 from deploy.plan.folders import keep_volumes
@@ -105,6 +106,7 @@ def decide(request: Request, swarm: Swarm, facts: Facts, fallback: Sequence[Serv
     if facts.live and facts.live.hold.versions:
         hold, published = keep_hold(request, swarm, facts.live, published)
 
+    published = {key: with_asset_volumes(spec) for key, spec in published.items()}
     drafts = draft_services(request, swarm, published, facts)
     visible_names = [visible_names_of(swarm, draft.spec, draft.accepts_requests) for draft in drafts]
     running = [names for names in existing if names.stack == request.name]

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from deploy.model.facts import Facts
 from deploy.model.request import Request
 from deploy.plan.abandoned import StaleCopies
+from deploy.plan.assets import asset_label_refusals
 from deploy.plan.conflicts import conflicts, other_owner_errors, volume_label_warnings
 from deploy.plan.continuity import continuity_refusals
 from deploy.plan.decisions import Decisions, decide
@@ -60,7 +61,7 @@ def plan_deployment(
     shared_data = check_shared_data(decided)
     return Plan(
         refusals=list(dict.fromkeys(refusals_of(decided, shared_data))),
-        refusals_in_preview=list(volume_refusals(decided)),
+        refusals_in_preview=[*volume_refusals(decided), *asset_label_refusals(decided.written)],
         warnings=list(warnings_of(decided, shared_data)),
         hold=decided.hold,
         services=services,
@@ -112,6 +113,7 @@ def refusals_of(decided: Decisions, shared_data: SharedDataChecks) -> Iterator[s
         yield from refusals
     yield from placement.refusals
     yield from label_refusals(drafts)
+    yield from asset_label_refusals(decided.written)
     yield from decided.copy_refusals
     yield from blocked_one_offs(request, swarm, decided.services, placement)
 

@@ -3,7 +3,7 @@
 import time
 from collections.abc import Callable, Mapping, Sequence
 
-from checks.assets import MOST_BYTES, PageAssets, is_html, load_assets
+from checks.assets import HOW_TO_RESTORE, MOST_BYTES, PageAssets, is_html, load_assets
 from deploy.apply.evidence import Finding
 from deploy.apply.monitor import Monitor
 from deploy.inspect.urls import Url, for_each
@@ -72,8 +72,7 @@ class AssetCheck:
             Finding(
                 f"{url.text} {assets.symptom}",
                 details=["  The page's scripts and styles worked before this release."],
-                advice=f"Check that the image has these files, and that no volume hides them."
-                f" {how_to_allow_status(url)}.",
+                advice=f"{HOW_TO_RESTORE}. {how_to_allow_status(url)}.",
                 url=url.text,
             )
             for url, assets in self.failed.items()
@@ -117,7 +116,7 @@ class AssetCheck:
         )
         for url, assets in pages.items():
             if assets.failing and not url.route.allows_5xx:
-                self.console.warn(f"{url.text} {assets.symptom}")
+                self.console.warn(f"{url.text} {assets.symptom}. {HOW_TO_RESTORE}")
             if not assets.is_html_readable:
                 self.console.warn(
                     f"the HTML of {url.text} could not be read, so not all scripts and styles were checked"

@@ -19,12 +19,13 @@ from nodes import NodeError
 from nodes.call import call_on_node
 from release.attempt import AttemptStore
 from release.parts import is_same_image
-from shared.service_labels import PRE_START_LABEL
+from shared.service_labels import ASSETS_LABEL, PRE_START_LABEL
 
 SECONDS = 180
 ADVICE = (
-    "Mount the volume only where the program writes. If another service needs the image's files, keep them"
-    " at another path in the image, and copy them in `pre_start`: see docs/data.md"
+    "Mount the volume only where the program writes. To keep old scripts and styles through a release, name"
+    f" their folder in the label `{ASSETS_LABEL}` instead. If another service needs the image's files, copy"
+    " them into that service's image"
 )
 
 

@@ -14,6 +14,7 @@ import { say } from "../../runner/make-world";
 import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
+import { assetVersions } from "./cases/asset-versions";
 import { SHARED_IMAGES } from "./cases/shared-images";
 import { RELEASES_ON_WORKER } from "./compose-applications";
 import { FAILING_PULLS, rollbackWithoutRegistry } from "./pulls/cases";
@@ -68,6 +69,7 @@ export const RELEASE_VISITORS: Scenario = ofItsOwnCluster(
     await sideBySide(world, RELEASES_ON_WORKER);
     await sideBySide(world, { ...FAILING_PULLS, ...SHARED_IMAGES });
     await sideBySide(world, { "registry-down": rollbackWithoutRegistry });
+    await sideBySide(world, { "asset-versions": stack => assetVersions(stack, server) });
     await sideBySide(world, { site: stack => outages(stack, images) });
     await removeDroplets(world, ["registry"]);
     await world.destroy();

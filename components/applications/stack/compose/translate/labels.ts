@@ -11,13 +11,14 @@ const VOLUME_LABELS = ["backup", "disposable"];
 export const SERVICE_LABELS = [
   ...VOLUME_LABELS,
   ...["allow-4xx", "allow-5xx", "allow-old-code", "listens"],
-  ...["ignore-files", "move-files", "unmount"],
+  ...["assets", "ignore-files", "move-files", "unmount"],
   ...["lifecycle", "role"],
 ];
 /** The labels that the translation and the ingress write into a compose file. */
 const GENERATED = /^digitalocean-swarm\.(job|routes|ingress(\.\w+)?)$/;
 /** Other tools use these names too. Without the prefix, such a label is meant for this package only if it has one of these values. */
 const VALUES_OF_COMMON_NAMES = new Map([
+  ["assets", []],
   ["backup", ["pause", "live", "off"]],
   ["lifecycle", ["server", "one-off"]],
   ["role", ["application", "database"]],

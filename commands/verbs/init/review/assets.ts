@@ -1,0 +1,100 @@
+/** Proposes the label `assets` for a folder into which a Dockerfile builds scripts and styles. */
+import * as path from "node:path";
+
+import { isFile } from "../../../../components/applications/stack/compose/load/files";
+import { isInside } from "../../../../components/applications/stack/compose/translate/folders";
+import { valuesOfLabel } from "../../../../components/applications/stack/compose/translate/labels";
+import type { Draft } from "../draft/draft";
+import type { Suggestion } from "../draft/suggestion";
+import type { ServiceView } from "../draft/view";
+import { textOf } from "../local-files";
+import { startScriptOf } from "./commands";
+
+export const ASSETS_LABEL = "digitalocean-swarm.assets";
+
+interface Bundler {
+  /** Matches the `RUN` instruction that builds the assets. */
+  readonly command: RegExp;
+  /** The assets' folder, relative to the build context. */
+  readonly folder: string;
+  readonly isUsedIn: (context: string) => boolean;
+}
+
+/** Returns whether a project has a tool's configuration file, and that file does not match `ownFolder`. */
+function usesDefaultFolder(context: string, name: string, ownFolder: RegExp): boolean {
+  const file = ["js", "mjs", "ts", "mts"].map(suffix => path.join(context, `${name}.${suffix}`)).find(isFile);
+  return file !== undefined && !ownFolder.test(textOf(file));
+}
+
+const NODE_BUILD = /\b(npm|yarn|pnpm|bun|next|vite)( run)? build\b/;
+
+const BUNDLERS: readonly Bundler[] = [
+  { command: /\bassets:precompile\b/, folder: "public/assets", isUsedIn: () => true },
+  {
+    command: NODE_BUILD,
+    folder: ".next/static",
+    isUsedIn: context => usesDefaultFolder(context, "next.config", /distDir/),
+  },
+  {
+    command: NODE_BUILD,
+    folder: "dist/assets",
+    // Without index.html, Vite builds for a framework that has its own folders.
+    isUsedIn: context =>
+      isFile(path.join(context, "index.html")) &&
+      usesDefaultFolder(context, "vite.config", /outDir|assetsDir/),
+  },
+];
+
+const WEB_SERVER = /\b(server?|start|puma|unicorn|falcon|passenger|thrust|nginx|caddy)\b/;
+/** The label makes the folder read-only, so it does not suit a service that starts with such a command. */
+const CHANGES_FILES = /\b(assets:precompile|chown|chmod|sed|envsubst|cp|rsync)\b/;
+
+export function* assetFolders({ view }: Draft): Generator<Suggestion> {
+  for (const service of view.services.filter(mayServeBuiltAssets)) {
+    const { name, keys, declared } = service;
+    const overlapsMount = (folder: string) =>
+      (declared.volumes ?? []).some(
+        ({ target = "" }) => isInside(folder, target) || isInside(target, folder),
+      );
+    const folder = builtFolderOf(service);
+    if (!folder || overlapsMount(folder)) continue;
+
+    yield {
+      where: name,
+      what: `each release replaces the scripts and styles in ${folder}, which open pages still need`,
+      fix: "Serve the files of both versions, from a read-only folder",
+      changes: [{ kind: "set", keys: [...keys, "deploy", "labels", ASSETS_LABEL], value: folder }],
+    };
+  }
+}
+
+/** A background service often has the image of the site, with another command and without ports. */
+function mayServeBuiltAssets(service: ServiceView): boolean {
+  const { keys, declared, written } = service;
+  const command = [declared.command ?? []].flat().join(" ");
+  const hasPorts = ["ports", "expose", "x-ports"].some(key => key in written);
+  const startScript = startScriptOf(service);
+  return (
+    keys[0] === "services" &&
+    (hasPorts || !command || WEB_SERVER.test(command)) &&
+    !CHANGES_FILES.test(startScript) &&
+    !NODE_BUILD.test(startScript) &&
+    valuesOfLabel(declared, "assets").length === 0
+  );
+}
+
+/** Returns the path in a service's image at which the built assets end up, if a bundler is recognized. */
+function builtFolderOf({ build, stage }: ServiceView): string | undefined {
+  if (!build || !stage) return undefined;
+
+  const bundler = BUNDLERS.find(
+    ({ command, isUsedIn }) =>
+      stage.runs.some(({ words }) => command.test(words.join(" "))) && isUsedIn(build.context),
+  );
+  if (!bundler) return undefined;
+
+  // The build writes the folder among the project's files, so it moves with those files between stages.
+  const local = path.join(build.context, bundler.folder);
+  const copy = stage.copies.findLast(({ from }) => isInside(local, from));
+  return copy && path.join(copy.to, path.relative(copy.from, local));
+}

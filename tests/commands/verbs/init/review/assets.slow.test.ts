@@ -1,0 +1,59 @@
+import type { Contents } from "../../../../unit/helpers/compose/folder";
+import { built, interview, printed } from "../../../helpers/init";
+
+const RAILS = `FROM ruby AS base
+WORKDIR /rails
+FROM base AS build
+COPY . .
+RUN SECRET_KEY_BASE_DUMMY=1 ./bin/rails assets:precompile
+FROM base
+COPY --from=build /rails /rails
+EXPOSE 3000
+CMD ["./bin/rails", "server"]`;
+const NODE_BUILD = "FROM node AS build\nWORKDIR /app\nCOPY . .\nRUN npm run build\n";
+const NEXT = `${NODE_BUILD}FROM node\nWORKDIR /srv
+COPY --from=build /app/.next/standalone ./
+COPY --from=build /app/.next/static ./.next/static
+CMD ["node", "server.js"]`;
+const VITE = { Dockerfile: `${NODE_BUILD}FROM nginx\nCOPY --from=build /app/dist /html`, "index.html": "" };
+
+/** Returns the folder that `init` proposes for each service that gets the label. */
+async function proposals(files: Contents, compose = built()): Promise<Record<string, string>> {
+  const { services } = await interview({ ...files, "compose.yaml": compose }, {}, { yes: true });
+  return Object.fromEntries(
+    Object.entries(services).flatMap(([name, { deploy = {} }]) => {
+      const folder = (deploy as { labels?: Record<string, string> }).labels?.["digitalocean-swarm.assets"];
+      return folder ? [[name, folder]] : [];
+    }),
+  );
+}
+
+test.each<[string, Contents]>([
+  ["/rails/public/assets", { Dockerfile: RAILS, ".dockerignore": "/public/assets" }],
+  ["/srv/.next/static", { Dockerfile: NEXT, "next.config.mjs": "export default {}" }],
+  ["/html/assets", { ...VITE, "vite.config.ts": "export default {}" }],
+])("the site gets the label for %s, and its worker does not", async (folder, files) => {
+  const worker = "worker: { build: ., command: bundle exec sidekiq },";
+  expect(await proposals(files, built("", worker))).toEqual({ web: folder });
+});
+
+test.each<[string, Contents, string]>([
+  ["the build has no known bundler", { Dockerfile: NEXT }, ""],
+  ["the bundler has another folder", { ...VITE, "vite.config.ts": "build: { assetsDir: 'js' }" }, ""],
+  ["the service compiles at its start", { Dockerfile: RAILS }, "command: bin/rails assets:precompile server"],
+])("no label is proposed if %s", async (_, files, keys) =>
+  expect(await proposals(files, built(keys))).toEqual({}),
+);
+
+test("the user's own label stays", async () => {
+  const compose = built("deploy: { labels: { digitalocean-swarm.assets: /rails/public } }");
+  expect(await proposals({ Dockerfile: RAILS }, compose)).toEqual({ web: "/rails/public" });
+});
+
+test("a volume at the folder gets a warning that advises the label", async () => {
+  const compose = `${built("volumes: [assets:/rails/public/assets]")}volumes: { assets: }`;
+  expect(await proposals({ Dockerfile: RAILS }, compose)).toEqual({});
+  expect(printed).toContain(
+    "replace the volume with the label `digitalocean-swarm.assets: /rails/public/assets`",
+  );
+});
