@@ -1,4 +1,5 @@
 const PROCEDURES = 'the scenario "docs: the procedures" pastes it';
+const RAILS = 'the scenario "rails:" pastes it';
 
 /**
  * The `console` blocks that are not marked with `run`, by page and heading, with one reason for each block. The reasons
@@ -50,6 +51,10 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
   },
   "docs/program.md": {
     Targets: ['the scenario "plans:" runs both'],
+  },
+  "docs/recipes.md": {
+    "Copy the data": [RAILS],
+    "Switch all clients": [RAILS],
   },
   "docs/recovery.md": {
     "The only droplet is gone": ["the recovery scenarios do the same"],
