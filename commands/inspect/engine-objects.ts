@@ -48,6 +48,7 @@ export interface EngineNode {
 export interface EngineService {
   readonly ID: string;
   readonly CreatedAt?: string;
+  readonly UpdatedAt?: string;
   readonly Spec: {
     readonly Name: string;
     readonly Labels?: Readonly<Record<string, string>> | null;

@@ -53,7 +53,7 @@ export type Request =
     }
   | { readonly action: "stop-for-swap"; readonly places: Places }
   | { readonly action: "swap"; readonly swaps: readonly object[] }
-  | { readonly action: "run"; readonly name: string; readonly force?: boolean }
+  | { readonly action: "run" | "run-command"; readonly name: string; readonly force?: boolean }
   | {
       readonly action: "restart";
       readonly force: boolean;
@@ -105,6 +105,7 @@ export const HANDLERS: Readonly<Record<Request["action"], readonly [string, stri
   dismiss: ["cli.jobs", "dismiss"],
   status: ["cli.status", "status"],
   run: ["cli.run", "run"],
+  "run-command": ["cli.run_command", "run_command"],
   restart: ["cli.restart", "restart"],
   releases: ["cli.releases", "releases"],
   rollback: ["cli.rollback", "rollback"],

@@ -23,6 +23,14 @@ export const USER_FLAG = [
   "-u, --user <user>",
   "the user name or ID to run as in the container; by default the service's own user",
 ] as const;
+export const DISMISS_FLAG = [
+  "--dismiss",
+  "end the alert for the job's last failed run, without running the job",
+] as const;
+export const FORCE_RUN_FLAG = [
+  "--force",
+  "run a one-off even if its deployment failed or was rolled back",
+] as const;
 
 export function count(text: string): number {
   if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError("It must be a whole number of at least 1.");
@@ -54,7 +62,7 @@ export function withStack(source: Source, stack = source.stack): Source {
  * Refuses a misplaced `--stack`, with which the command could run on the wrong cluster.
  * @throws CommandFailed if a remote command has a `--stack` that names one of the project's Pulumi stacks.
  */
-export function refuseTrailingStack(verb: "exec" | "ssh", command: readonly string[]): void {
+export function refuseTrailingStack(verb: "exec" | "run" | "ssh", command: readonly string[]): void {
   for (const [i, word] of command.entries()) {
     const stack = word === "--stack" ? command[i + 1] : /^--stack=(.*)/.exec(word)?.[1];
     if (stack !== undefined && isProjectStack(stack))

@@ -14,6 +14,8 @@ import {
   collect,
   CONFIG_FLAG,
   count,
+  DISMISS_FLAG,
+  FORCE_RUN_FLAG,
   JSON_FLAG,
   NODE_FLAG,
   STACK_FLAG,
@@ -133,11 +135,15 @@ program
   .action(verb("rollback"));
 program
   .command("run")
-  .summary("runs a job or a one-off now")
-  .description("runs a job or a one-off now, prints its output, and exits with its status")
-  .argument("<job>", "a job or a one-off of a compose file, such as dump or shop_migrate")
-  .option("--dismiss", "end the alert for the job's last failed run, without running the job")
-  .option("--force", "run a one-off even if its deployment failed or was rolled back")
+  .summary("runs a job, or a command in a new container")
+  .description(
+    "runs a job or a one-off now, or runs a command in a new container of a service's live version, which releases leave alone; exits with its status",
+  )
+  .argument("<job|service>", "a job or a one-off, such as dump or shop_migrate; with a command, any service")
+  .argument("[command...]", "the command to run instead of the service's own")
+  .option(...DISMISS_FLAG)
+  .option(...FORCE_RUN_FLAG)
+  .passThroughOptions()
   .action(verb("run"));
 addVolumes(program);
 program

@@ -1,12 +1,18 @@
 /** `exec`: opens a shell in a task of a service, or runs a command in it. */
-import { Command } from "commander";
-
-import { withoutSecrets } from "../common/usage-errors";
+import { report } from "../common/print";
+import { CommandFailed } from "../common/process";
+import type { EngineService } from "../inspect/engine-objects";
+import { liveTasks } from "../inspect/facts";
 import { findContainer, findService, withServices } from "../inspect/services";
+import { inspectSwarm, type ServiceList } from "../inspect/swarm";
 import type { Source } from "../pulumi/cli";
 import { currentCluster } from "../pulumi/current-cluster";
-import { NODE_FLAG, refuseTrailingStack, STACK_FLAG, USER_FLAG, withStack } from "../usage/options";
+import { hasTerminal, stdinFlag } from "../remote/terminal";
+import { NODE_FLAG, USER_FLAG, withStack } from "../usage/options";
+import { parseRemoteCommand, refuseMisplacedStack } from "../usage/remote-command";
 
+/** The exit statuses after SIGKILL and SIGTERM, with which a command ends when its container stops. */
+const STOPPED = [137, 143];
 const SHELL = ["sh", "-c", "command -v bash >/dev/null && exec bash || exec sh"];
 
 interface ExecOptions {
@@ -28,8 +34,7 @@ export async function main(
 ): Promise<void> {
   // Parse twice: first to find `--stack`, and again once the names of that stack's nodes are known.
   const typed = splitCommand(words, []);
-  const hasSeparator = words.at(-typed.command.length - 1) === "--";
-  if (!hasSeparator) refuseTrailingStack("exec", typed.command);
+  refuseMisplacedStack("exec", words, typed.command);
 
   const cluster = await currentCluster(withStack(source, typed.options.stack));
   const { options, command } = splitCommand(
@@ -37,17 +42,42 @@ export async function main(
     cluster.nodes.map(node => node.name),
   );
   const { node: chosenNode, user } = { ...leading, ...options };
-  // Allocate a terminal only if nothing is redirected, because a terminal would corrupt output such as `pg_dump >file`.
-  const isTerminal = process.stdin.isTTY && process.stdout.isTTY;
-  const flags = [isTerminal ? "-it" : "-i", ...(user === undefined ? [] : [`--user=${user}`])];
-  await withServices(cluster, ({ ssh }, swarm) => {
-    const { node, id } = findContainer(cluster, swarm, findService(swarm, name), chosenNode);
-    return ssh.attach(
-      node,
-      ["docker", "exec", ...flags, id, ...(command.length > 0 ? command : SHELL)],
-      isTerminal,
-    );
+  const flags = [stdinFlag(), ...(user === undefined ? [] : [`--user=${user}`])];
+  await withServices(cluster, async ({ ssh }, swarm) => {
+    const service = findService(swarm, name);
+    const { node, id } = findContainer(cluster, swarm, service, chosenNode);
+    const docker = ["docker", "exec", ...flags, id, ...(command.length > 0 ? command : SHELL)];
+    const status = await ssh.attach(node, docker, hasTerminal());
+    if (!STOPPED.includes(status)) return status;
+
+    try {
+      const reason = whyStopped(service, id, await inspectSwarm(cluster, ssh, "services", swarm.from));
+      if (reason) report(reason);
+    } catch (error) {
+      if (!(error instanceof CommandFailed)) throw error;
+      report(`the command was killed, and the cause is unknown: ${error.message}`);
+    }
+    return status;
   });
+}
+
+/**
+ * Returns a message if the container in which a command was killed no longer runs.
+ * @param before - The service when the command began.
+ * @param swarm - The services after the command has ended.
+ */
+export function whyStopped(before: EngineService, container: string, swarm: ServiceList): string | undefined {
+  const isRunning = liveTasks(before, swarm).some(
+    ({ Status }) => Status.ContainerStatus?.ContainerID === container,
+  );
+  if (isRunning) return undefined;
+
+  const { Name } = before.Spec;
+  const after = swarm.services.find(({ ID }) => ID === before.ID);
+  if (!after) return `the command was ended, because ${Name} was removed`;
+  if (after.UpdatedAt === before.UpdatedAt)
+    return `the command was ended, because its container has stopped; \`digitalocean-swarm logs ${Name}\` may say why`;
+  return `the command was ended, because a release, a rollback or a restart of ${Name} has stopped its container. \`digitalocean-swarm run ${Name} COMMAND\` uses a container that releases leave alone`;
 }
 
 /**
@@ -59,21 +89,11 @@ export function splitCommand(
   words: readonly string[],
   nodes: readonly string[],
 ): { options: ExecOptions; command: string[] } {
-  const parser = new Command()
-    .exitOverride()
-    .configureOutput({ outputError: (text, write) => write(withoutSecrets(text)) })
-    .helpOption(false)
-    .option(...STACK_FLAG)
-    .option(...NODE_FLAG)
-    .option(...USER_FLAG)
-    .passThroughOptions()
-    .argument("[command...]");
-
-  const { args: command } = parser.parse(words, { from: "user" });
+  const { options, command } = parseRemoteCommand<ExecOptions>("exec", words, [NODE_FLAG, USER_FLAG]);
   // Match a final `--node NAME` or `--node=NAME`. NUL joins the words, because no argument can contain NUL.
   const [, node = ""] = /\0--node[\0=]([^\0]+)$/.exec(command.join("\0")) ?? [];
-  if (!nodes.includes(node) || words.includes("--")) return { options: parser.opts(), command };
+  if (!nodes.includes(node) || words.includes("--")) return { options, command };
 
   const end = command.findLastIndex(word => word.startsWith("--node"));
-  return { options: { ...parser.opts(), node }, command: command.slice(0, end) };
+  return { options: { ...options, node }, command: command.slice(0, end) };
 }

@@ -1,9 +1,19 @@
-/** `run`: runs a job or a one-off now. See nodes-program/src/cli/run.py. */
+/** `run`: runs a job or a one-off now, or a command in a new container. See nodes-program/src/cli/run.py. */
 import { report } from "../common/print";
+import { CommandFailed } from "../common/process";
 import { findService, withServices } from "../inspect/services";
 import type { Source } from "../pulumi/cli";
 import { clusterToChange } from "../pulumi/current-cluster";
 import { Manager } from "../remote/manager";
+import { runInContainer } from "../remote/temporary-container";
+import { DISMISS_FLAG, FORCE_RUN_FLAG, withStack } from "../usage/options";
+import { parseRemoteCommand, refuseMisplacedStack } from "../usage/remote-command";
+
+interface RunOptions {
+  readonly dismiss?: boolean;
+  readonly force?: boolean;
+  readonly stack?: string;
+}
 
 interface Message {
   readonly stdout?: string;
@@ -13,25 +23,44 @@ interface Message {
   readonly error?: string;
 }
 
-/** `run`: runs a job and prints its output. With `--dismiss`, only ends the alert for the job's last failure. */
+/**
+ * `run`: runs a job and prints its output, or runs a command in a new container of a service. With `--dismiss`, only
+ * ends the alert for the job's last failure.
+ * @param words - The arguments after the name.
+ * @param leading - The options before the name.
+ */
 export async function main(
   source: Source,
-  job: string,
-  options: { readonly dismiss?: boolean; readonly force?: boolean },
+  typedName: string,
+  words: readonly string[],
+  leading: RunOptions,
 ): Promise<void> {
-  await withServices(await clusterToChange(source), (session, swarm) => {
-    const name = findService(swarm, job).Spec.Name;
-    if (options.dismiss)
+  const { options, command } = parseRemoteCommand<RunOptions>("run", words, [DISMISS_FLAG, FORCE_RUN_FLAG]);
+  const { dismiss, force } = { ...leading, ...options };
+  refuseMisplacedStack("run", words, command);
+  if (dismiss && command.length > 0)
+    throw new CommandFailed("--dismiss runs nothing, so it takes no command: remove one of the two");
+
+  await withServices(await clusterToChange(withStack(source, options.stack)), (session, swarm) => {
+    const name = findService(swarm, typedName).Spec.Name;
+    if (dismiss)
       return Manager.with(
         session,
         { action: "dismiss", name },
         manager => reportDismissal(manager, name),
         swarm.from,
       );
+    if (command.length > 0)
+      return Manager.with(
+        session,
+        { action: "run-command", name, force },
+        manager => runInContainer(session, manager, command),
+        swarm.from,
+      );
 
     return Manager.with(
       session,
-      { action: "run", name, force: options.force },
+      { action: "run", name, force },
       manager => streamRunOutput(manager, name),
       swarm.from,
     );

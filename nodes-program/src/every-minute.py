@@ -1,7 +1,7 @@
 """Runs on every manager each minute. It lists its data on its disk, starts the services that a killed
-`volumes` command has left stopped, and retries the certificates of its proxy. The leader marks abandoned
-copies, starts the jobs that are due, updates the routes that respond with 503, records which services listen,
-and reports to `alerts.url`."""
+`volumes` command has left stopped, removes the containers of `run` whose connections have ended, and retries
+the certificates of its proxy. The leader marks abandoned copies, starts the jobs that are due, updates the
+routes that respond with 503, records which services listen, and reports to `alerts.url`."""
 
 import json
 import sys
@@ -10,6 +10,7 @@ from contextlib import suppress
 
 from alerts import URL_FILE
 from data.local_records import save_local_lists
+from jobs import CONNECTION_LABEL
 from model.labels import ABANDONED_ON_DISK_LABEL, LEASE_LABEL, name_in
 from shared.engine import EngineError, Json, ask
 from shared.progress import fail, say
@@ -49,6 +50,15 @@ def start_stopped_services(node: str, entry: Json) -> None:
         end_orphaned_leases(node, bool(entry["ManagerStatus"].get("Leader")))
 
 
+def remove_disconnected_runs(node: str, entry: Json) -> None:
+    """Removes the containers of `run SERVICE COMMAND` whose scripts have died. The arguments are those of
+    `update_abandoned_lists`."""
+    if services_with_label(CONNECTION_LABEL):
+        from jobs.connections import remove_disconnected
+
+        remove_disconnected(node, bool(entry["ManagerStatus"].get("Leader")))
+
+
 def main(node: str) -> None:
     """Runs a manager's periodic work. Every manager reserves emergency disk space, removes leftover temporary
     services, lists its volumes on its disk, and retries the certificates of its proxy.
@@ -76,6 +86,10 @@ def main(node: str) -> None:
         start_stopped_services(node, entry)
     except (EngineError, OSError) as error:
         say(node, f"warning: could not start the services that a `volumes` command has stopped: {error}")
+    try:
+        remove_disconnected_runs(node, entry)
+    except (EngineError, OSError) as error:
+        say(node, f"warning: could not remove the containers of `run` whose connections have ended: {error}")
     try:
         update_abandoned_lists(node, entry)
         save_local_lists(node, entry["Spec"].get("Labels") or {})

@@ -15,7 +15,7 @@ from data.inventory import take_inventory
 from deploy.apply.recovery import is_being_recovered
 from deploy.console import Console
 from deploy.inspect.losses import find_losses
-from deploy.inspect.swarm import inspect_for_plan
+from deploy.inspect.swarm import inspect_for_plan, specs_of_runs
 from deploy.model.facts import Facts, ImageConfig
 from deploy.model.request import Request
 from deploy.plan.health_checks import with_health_checks
@@ -54,7 +54,7 @@ def planned_messages(who: str, request: Request, generation: int) -> dict[str, l
     listening = {name: True for name, service in swarm.services.items() if service.id in listening_services}
     attempt = AttemptStore(who, request.name).read()
     facts = Facts(**vars(attempt), live=live_release, listening=listening, is_recovery=is_recovery)
-    plan = with_assumed_checks(request, swarm, plan_deployment(request, swarm, facts))
+    plan = with_assumed_checks(request, swarm, plan_deployment(request, swarm, facts, specs_of_runs(who)))
     uncertain = uncertain_restarts(request, swarm, facts, plan)
 
     # Both calls may wait for a node, so they share their time.

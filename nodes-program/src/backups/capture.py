@@ -21,7 +21,7 @@ from typing import Optional, Union
 from backups import BackupError
 from backups.copies import FullCopy, LocalCopy, PartialCopy
 from backups.freeze import MIB, Pause, release, require_no_writes, staging_folder
-from backups.job_runs import JOB_RETRIES, JobRuns, between_runs
+from backups.job_runs import JobRuns, between_runs
 from backups.journal import Journal
 from backups.restic import IN_PLACE, UNFINISHED, Repository
 from backups.settings import Settings
@@ -127,7 +127,7 @@ class Capture:
 
         with between_runs(runs, group, may_retry) as failures:
             needs_pause = any(reading.needs_pause for reading in readings)
-            seconds = pause.copy_with_retries(0 if may_retry else JOB_RETRIES) if needs_pause else 0
+            seconds = pause.copy_with_retries(repeats_for_jobs=not may_retry) if needs_pause else 0
         taken_at = int(time.time())
 
         # Files that are read in place go first, so that they have the least time to change.
@@ -222,7 +222,7 @@ class Capture:
         limit = self.settings.max_pause_seconds
         pause = Pause(self.journal, [source.name], [copy], limit, LARGE_DATABASE_ADVICE)
         pause.prepare()
-        return copy, pause.copy_with_retries(JOB_RETRIES)
+        return copy, pause.copy_with_retries()
 
     def try_upload(
         self, source: Source, path: Path, taken_at: int, flags: Sequence[str]

@@ -17,7 +17,8 @@ from threading import Thread
 
 from backups import BackupError
 from backups.copies import LocalCopy, unmount_below
-from backups.journal import Journal
+from backups.job_runs import JOB_RETRIES
+from backups.journal import Journal, holding_back_commands
 from backups.sources import Container, writers_of
 from shared.engine import EngineError, ask
 
@@ -82,26 +83,29 @@ class Pause:
             self.discard_updates()
         return True
 
-    def copy_with_retries(self, retries: int) -> float:
+    def copy_with_retries(self, repeats_for_jobs: bool = True) -> float:
         """Finishes the copies while the containers that write to the data are paused. Returns the length of
         the pause in seconds. The caller must delete the copies.
 
-        retries: how often the copy is repeated if a job starts or ends during the copy.
+        The copy is repeated if the container of `run SERVICE COMMAND` starts or ends meanwhile.
+        repeats_for_jobs: whether the same applies to a job.
         """
-        while True:
-            writers = writers_of(self.names)
-            try:
-                return self.copy(writers)
-            except subprocess.TimeoutExpired as timeout:
-                raise BackupError(f"the pause was ended, because {self.slow_copy_message}") from timeout
-            except (BackupError, EngineError):
-                changed = writers ^ writers_of(self.names)
-                have_only_jobs_changed = bool(changed) and all(container.job for container in changed)
-                if not (retries and have_only_jobs_changed):
-                    raise
+        retries = JOB_RETRIES
+        with holding_back_commands():
+            while True:
+                writers = writers_of(self.names)
+                try:
+                    return self.copy(writers)
+                except subprocess.TimeoutExpired as timeout:
+                    raise BackupError(f"the pause was ended, because {self.slow_copy_message}") from timeout
+                except (BackupError, EngineError):
+                    changed = writers ^ writers_of(self.names)
+                    is_expected = all(run.is_run and (repeats_for_jobs or not run.job) for run in changed)
+                    if not (retries and changed and is_expected):
+                        raise
 
-            retries -= 1
-            self.discard_updates()
+                retries -= 1
+                self.discard_updates()
 
     def copy(self, writers: Collection[Container]) -> float:
         """Pauses the writers, updates the copies, and resumes the writers. Returns the length of the pause

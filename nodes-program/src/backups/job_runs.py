@@ -173,7 +173,8 @@ def following_runs(plan: BackupPlan) -> Iterator[JobRuns]:
     def collect_events() -> None:
         """Parses each line from `docker events` into `runs.events`, and notes when the stream has ended."""
         for line in process.stdout or []:
-            nanoseconds, *words = line.split()
+            # The job is empty for the container of `run SERVICE COMMAND`, so its events match no job.
+            nanoseconds, *words = line.rstrip().split(" ")
             runs.events.append(Event(int(nanoseconds) / 10**9, *words))
         runs.is_following = False
 

@@ -3,6 +3,8 @@
 import fcntl
 import json
 import os
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
@@ -12,6 +14,8 @@ FILE = FOLDER / "volume-backups.json"
 RUNTIME = Path("/run/digitalocean-swarm-backups")
 # Its modification time is when this node last began a backup of all data.
 STARTED = RUNTIME / "started"
+# Locked during a pause. commands/remote/scripts/run-command.sh has the same path.
+PAUSE_LOCK = RUNTIME / "pause"
 
 
 def try_lock_journal(may_wait: bool) -> bool:
@@ -22,6 +26,15 @@ def try_lock_journal(may_wait: bool) -> bool:
     except BlockingIOError:
         return False
     return True
+
+
+@contextmanager
+def holding_back_commands() -> Iterator[None]:
+    """Keeps `run SERVICE COMMAND` from starting its command. A short command could otherwise write during a
+    pause, and be removed before the backup sees its container."""
+    with PAUSE_LOCK.open("a") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        yield
 
 
 def save_json(path: Path, value: object) -> None:

@@ -14,6 +14,7 @@ from functools import partial
 
 from backups.inodes import read_inodes
 from client.inspect import inspect_swarm, local_node_id
+from client.managers import is_lost
 from client.update import update_service
 from data.inventory import Inventory
 from model.copy import Copy, CopyState
@@ -26,7 +27,7 @@ from nodes import NodeError
 from nodes.call import call_on_nodes
 from shared.progress import retry, say
 from shared.settings import label_swarm
-from shared.swarm import LOCK, is_manager, labels_of, look_at_node, look_at_swarm
+from shared.swarm import LOCK, labels_of, look_at_swarm
 
 
 @contextmanager
@@ -57,13 +58,6 @@ def end_orphaned_leases(who: str, is_leader: bool) -> None:
         for key, lease in parse_leases(labels_of(retry(who, look_at_swarm)["Spec"])).items():
             if lease.manager_id == local_node_id() or (is_leader and is_lost(lease.manager_id)):
                 end_lease(who, key, lease)
-
-
-def is_lost(manager_id: str) -> bool:
-    """Returns whether a node cannot end its own leases. After an election, a node's state is `unknown` for a
-    moment, which does not count."""
-    node = look_at_node(manager_id)
-    return not node or not is_manager(node) or node["Status"]["State"] == "down"
 
 
 def end_lease(who: str, key: str, lease: Lease) -> None:

@@ -39,6 +39,8 @@ class Container:
     written: frozenset[str]
     # The name of the job, if the container is a run of one.
     job: str = ""
+    # Whether it belongs to a job or to `run SERVICE COMMAND`, and so may start or end at any time.
+    is_run: bool = False
 
     @property
     def has_process(self) -> bool:
@@ -73,13 +75,15 @@ def containers() -> Iterator[Container]:
         ]
 
         state = details["State"]
+        labels = details["Config"].get("Labels") or {}
         yield Container(
             details["Id"],
             details["Name"][1:],
             state["Status"],
             state["StartedAt"],
             frozenset(filter(None, names)),
-            (details["Config"].get("Labels") or {}).get(RUN_LABEL, ""),
+            labels.get(RUN_LABEL, ""),
+            RUN_LABEL in labels,
         )
 
 

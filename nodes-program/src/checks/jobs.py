@@ -67,9 +67,7 @@ def how_to_stop(swarm: Swarm, run: Service) -> str:
 
 def orphaned_runs(swarm: Swarm) -> dict[str, Service]:
     """Returns the runs whose job has been removed, by the job's name."""
-    runs = {
-        service.spec.label(RUN_LABEL): service for service in swarm.services.values() if service.spec.is_run
-    }
+    runs = {job: service for service in swarm.services.values() if (job := service.spec.label(RUN_LABEL))}
     return {name: run for name, run in runs.items() if name not in swarm.services}
 
 

@@ -1,4 +1,4 @@
-"""The manager's part of the command `run`. If the command is interrupted, the timer records the result."""
+"""The manager's part of `run JOB`. If the command is interrupted, the timer records the result."""
 
 import subprocess
 import time
@@ -62,7 +62,8 @@ def run(name: str, force: bool = False) -> None:
     ]
     if name not in runnable:
         raise Refusal(
-            f"{name} is a service; the jobs and one-offs are: {', '.join(sorted(runnable)) or 'none'}"
+            f"{name} is a service, so add a command, as in `digitalocean-swarm run {name} sh`."
+            f" The jobs and one-offs are: {', '.join(sorted(runnable)) or 'none'}"
         )
     if services[name].spec.defines_job:
         run_job(name)
@@ -70,7 +71,7 @@ def run(name: str, force: bool = False) -> None:
         raise Refusal(
             f"{name} was not run, because it belongs to a release that failed or was rolled back, and would"
             " repeat what that release did to your data. Deploy a fixed version, or run the live version's"
-            " command with `digitalocean-swarm exec`. `--force` runs the one-off anyway"
+            " command with `digitalocean-swarm run SERVICE COMMAND`. `--force` runs the one-off anyway"
         )
     else:
         run_one_off(services[name])

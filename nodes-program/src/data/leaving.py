@@ -148,7 +148,7 @@ def tied_services(swarm: Swarm, node: Node, leaves_first: bool) -> list[str]:
     return [
         f"{service.name} ({' and '.join(constraints)}) can run only on {node.title}"
         for service in swarm.services.values()
-        if service.runs_on(node.id) and not service.spec.mode.is_global
+        if service.runs_on(node.id) and not service.spec.mode.is_global and not service.spec.is_run
         if (constraints := service.spec.unpinned_constraints)
         and not any(other.meets(constraints) for other in remaining_nodes)
     ]

@@ -23,7 +23,7 @@ from deploy.inspect.images import look_up_tags, read_images, with_images_of_node
 from deploy.inspect.losses import Losses, affected_in_other_stacks, find_losses
 from deploy.inspect.shadowed import read_shadowed_files
 from deploy.inspect.silent_registries import silent_registry_refusals
-from deploy.inspect.swarm import inspect_for_plan
+from deploy.inspect.swarm import inspect_for_plan, specs_of_runs
 from deploy.inspect.volumes import search_paths, search_volumes
 from deploy.model.facts import Facts, ImageConfig
 from deploy.model.request import Request
@@ -65,7 +65,8 @@ def prepare(client: StackClient, lock: DeploymentLock, swarm_lock: SwarmLock, in
 
     initial: the result of `read_initial_facts`."""
     stack = client.request.name
-    fallback = list((lock.inherited or {}).values())
+    # The plan keeps the networks of these specs.
+    fallback = [*(lock.inherited or {}).values(), *specs_of_runs(client.who)]
     with placement_lock(client.console, client.request.seconds):
         inventory, swarm, facts, plan, losses = inspect_and_plan(client, initial, fallback)
         if not plan.alias_removals:

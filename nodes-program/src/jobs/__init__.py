@@ -9,4 +9,9 @@ Three configs of the stack hold a job's history, the log of its last run, and it
 engine does not return with a service. A run starts only after a versioned update of the history, so two
 managers cannot both start it. A fourth config names the failed run that the user has dismissed.
 LEGACY: it is no field of the history, which the timer of an earlier version must be able to read.
+
+`run SERVICE COMMAND` uses such a copy too. Its RUN_LABEL is empty, because it belongs to no job.
 """
+
+# On the service of `run SERVICE COMMAND`: the ID of the manager that has the user's connection.
+CONNECTION_LABEL = "digitalocean-swarm.connected-to"

@@ -91,8 +91,7 @@ def finish_runs(who: str) -> None:
     """Saves the outcome and the log of each job run that has ended, and removes the run's service."""
     services = inspect_jobs(who)
     for run in services.values():
-        if run.spec.is_run and (task := ended_task(run)):
-            name = run.spec.label(RUN_LABEL)
+        if (name := run.spec.label(RUN_LABEL)) and (task := ended_task(run)):
             record_outcome(who, name, run.spec.data, outcome_of(task)[0] == 0)
             if name in services:
                 save_outcome(job_of(services, name), run, task)

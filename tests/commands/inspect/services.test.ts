@@ -1,6 +1,8 @@
 import { findContainer, findService, resolveServices } from "../../../commands/inspect/services";
 import type { SwarmView } from "../../../commands/inspect/swarm";
-import { splitCommand } from "../../../commands/verbs/exec";
+import { DISMISS_FLAG, FORCE_RUN_FLAG } from "../../../commands/usage/options";
+import { parseRemoteCommand } from "../../../commands/usage/remote-command";
+import { splitCommand, whyStopped } from "../../../commands/verbs/exec";
 import { CLUSTER, engineNode, found, service, task } from "../helpers/fixtures";
 
 const inStack = (stack: string, name: string) => {
@@ -50,4 +52,25 @@ test.each([
   ["-- tool --node web-0", {}, "tool --node web-0"],
 ])("`exec web %s` has the options %j", (line, options, command) => {
   expect(splitCommand(line.split(" "), ["web-0"])).toEqual({ options, command: command.match(/\S+/g) ?? [] });
+});
+
+test.each([
+  ["--dismiss", { dismiss: true }, ""],
+  ["--force --stack prod", { force: true, stack: "prod" }, ""],
+  ["rake db:reset --force --help", {}, "rake db:reset --force --help"],
+  ["--stack prod -- --force", { stack: "prod" }, "--force"],
+])("`run web %s` has the options %j", (line, options, command) => {
+  expect(parseRemoteCommand("run", line.split(" "), [DISMISS_FLAG, FORCE_RUN_FLAG])).toEqual({
+    options,
+    command: command.match(/\S+/g) ?? [],
+  });
+});
+
+test("a killed `exec` blames a release only if its container has stopped and its service was updated", () => {
+  const web = findService(view, "shop_web");
+  const updated = { ...view, services: [{ ...web, UpdatedAt: "later" }] };
+  expect(whyStopped(web, "c2", updated)).toBeUndefined();
+  expect(whyStopped(web, "old", updated)).toMatch(/a release.*`digitalocean-swarm run shop_web COMMAND`/);
+  expect(whyStopped(web, "old", view)).toMatch(/because its container has stopped/);
+  expect(whyStopped(web, "old", { ...view, services: [] })).toMatch(/shop_web was removed/);
 });

@@ -362,8 +362,12 @@ function replicasOf({ Mode }: ServiceSpec): number {
   return Replicas;
 }
 
-function fits({ Spec, Description }: EngineNode, constraint: string): boolean {
+function fits({ ID, Spec, Description }: EngineNode, constraint: string): boolean {
   const [key = "", value] = constraint.split("==").map(part => part.trim());
-  const facts: Record<string, string> = { "node.role": Spec.Role, "node.hostname": Description.Hostname };
+  const facts: Record<string, string> = {
+    "node.id": ID,
+    "node.role": Spec.Role,
+    "node.hostname": Description.Hostname,
+  };
   return (facts[key] ?? Spec.Labels?.[key.replace("node.labels.", "")]) === value;
 }

@@ -7,7 +7,9 @@ from dataclasses import replace
 from client.inspect import has_cloud_firewall, inspect_networks, list_objects
 from deploy.model.request import CONTENT_KINDS, Request
 from images import PORT, store
+from model.spec import ServiceSpec
 from model.swarm import ContentKind, Swarm
+from shared.service_labels import RUN_LABEL
 
 # components/network/ports.ts has the same number.
 TUNNEL_PORT = 7949
@@ -22,6 +24,11 @@ def inspect_for_plan(who: str, swarm: Swarm, request: Request) -> Swarm:
         reserved_ports=reserved_ports(swarm),
         has_cloud_firewall=has_cloud_firewall(),
     )
+
+
+def specs_of_runs(who: str) -> list[ServiceSpec]:
+    """Returns the specs of the running jobs and commands. A deployment must keep their networks."""
+    return [ServiceSpec(service["Spec"]) for service in list_objects(who, "services", label=[RUN_LABEL])]
 
 
 def external_contents(who: str, request: Request, kind: ContentKind) -> Mapping[str, str]:

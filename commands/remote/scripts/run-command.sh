@@ -1,0 +1,31 @@
+# shellcheck shell=bash
+# Runs a command in the waiting container of `run`, as `docker compose run` would: as the arguments of the entrypoint.
+# Arguments: the container, -i or -it, `image` to use the image's entrypoint or else `given`, and the command.
+set -euo pipefail
+container=$1 flag=$2 entrypoint_source=$3
+shift 3
+
+# See holding_back_commands in nodes-program/src/backups/journal.py.
+PAUSE_LOCK=/run/digitalocean-swarm-backups/pause
+PAUSE_SECONDS=900
+
+entrypoint=()
+if [[ $entrypoint_source == image ]]; then
+  image=$(docker container inspect --format '{{.Image}}' "$container")
+  # No argument can contain NUL, and no variable either, so the words go through a pipe.
+  mapfile -d '' entrypoint < <(docker image inspect --format '{{range .Config.Entrypoint}}{{printf "%s\x00" .}}{{end}}' "$image")
+  wait $!
+  # Docker appends a line break to its output.
+  unset 'entrypoint[-1]'
+fi
+
+if [[ -e $PAUSE_LOCK ]] && ! flock --shared --nonblock "$PAUSE_LOCK" true; then
+  echo "waits up to $PAUSE_SECONDS s for a backup's copy of the data" >&2
+  flock --shared --timeout "$PAUSE_SECONDS" "$PAUSE_LOCK" true || {
+    echo "error: nothing was run, because a backup is still copying data. Try again later" >&2
+    exit 2
+  }
+fi
+
+# Without this variable, an entrypoint with tini warns that it is not the container's first process.
+exec docker exec "$flag" --env TINI_SUBREAPER=1 "$container" "${entrypoint[@]}" "$@"
