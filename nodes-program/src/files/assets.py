@@ -15,6 +15,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Optional
 
+from files import FilesError
 from files.images import opened_image
 from model.assets import ASSETS_OF_LABEL, asset_mount, is_asset_volume
 from shared.engine import EngineError, ask
@@ -68,9 +69,7 @@ class AssetVolume:
         self.root = Path(mountpoint)
         self.list_file = self.root.with_name("borrowed.json")
         # The borrowed paths by the name of their volume, the most recent volume last.
-        self.borrowed: dict[str, list[str]] = (
-            json.loads(self.list_file.read_text()) if self.list_file.exists() else {}
-        )
+        self.borrowed = self.read_list()
         self.own = set(files_in(self.root)) - self.borrowed_paths()
 
     def borrowed_paths(self) -> set[str]:
@@ -96,6 +95,14 @@ class AssetVolume:
         for path in before - self.borrowed_paths():
             self.unlink(Path(path))
         self.save_list()
+
+    def read_list(self) -> dict[str, list[str]]:
+        try:
+            return dict(json.loads(self.list_file.read_text()))
+        except FileNotFoundError:
+            return {}
+        except ValueError as error:
+            raise FilesError(f"{self.list_file} is damaged") from error
 
     def save_list(self) -> None:
         partial = self.list_file.with_suffix(".new")
@@ -215,7 +222,8 @@ def remove_forgotten() -> list[str]:
     Returns their names."""
     limit = time.time() - UNUSED_SECONDS
     # Saving the list of borrowed files changes the time of the folder around the mount point.
-    old = [name for name, _, mountpoint in unused_volumes() if mountpoint.parent.stat().st_mtime < limit]
+    folders = {name: mountpoint.parent for name, _, mountpoint in unused_volumes()}
+    old = [name for name, folder in folders.items() if not folder.exists() or folder.stat().st_mtime < limit]
     return [name for name in old if remove(name)]
 
 

@@ -5,6 +5,7 @@ import shutil
 
 import pytest
 
+from files import FilesError
 from files.assets import MOST_VERSIONS, Folder, Gaps, exchange_files, files_in
 from model.assets import ASSETS_OF_LABEL, VOLUME_PREFIX
 from shared.engine import EngineError
@@ -153,6 +154,15 @@ def test_a_volume_that_docker_has_not_filled_gets_no_files(engine):
     engine.build("b", "b.css")
     exchange("b", "a")
     assert engine.files("b").keys() == {"a.css", "b.css"}
+
+
+def test_a_damaged_list_is_an_error_that_a_deployment_expects(engine):
+    engine.build("a", "a.css")
+    exchange("a")
+    engine.data("a").with_name("borrowed.json").write_text("{")
+
+    with pytest.raises(FilesError, match="is damaged"):
+        exchange("a")
 
 
 def test_a_volume_that_is_filled_in_part_is_removed(engine):

@@ -21,9 +21,9 @@ import { containerEnvFilesOf, type OpenedFile } from "../draft/env-files";
 import { type Change, combine, mountText, type Suggestion } from "../draft/suggestion";
 import type { ServiceView } from "../draft/view";
 import { ASSET_FOLDER, DEPENDENCY_FOLDER, PROXY } from "../guesses";
-import { ASSETS_LABEL } from "./assets";
 import { displayPath, pathsIn } from "../local-files";
 import { isDataStore } from "../site/fronts";
+import { ASSETS_LABEL } from "./assets";
 import { startScriptOf } from "./commands";
 import { describeWithheldFiles, provideEnvFile } from "./env-mounts";
 

@@ -6,7 +6,6 @@ is only a warning, because each version still serves its own files.
 
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import suppress
 from functools import partial
 from typing import Union
 
@@ -20,6 +19,7 @@ from files.assets import Folder, Gaps, exchange_files
 from model.spec import ServiceSpec
 from nodes import NodeError
 from nodes.call import call_on_nodes
+from shared.engine import EngineError
 from shared.service_labels import ASSETS_LABEL
 
 # How long a node has to start a call, and then to respond. A rollback cannot stop the deployment meanwhile.
@@ -108,11 +108,13 @@ def pull(
     def give_up_if_late() -> None:
         before_poll()
         if time.monotonic() > deadline:
-            raise SlowPullError
+            raise SlowPullError(f"their pull has not finished within {seconds:.0f} s")
 
     helpers = [(spec, {"Command": NO_COMMAND}) for spec in specs]
-    with suppress(SlowPullError):
+    try:
         run_helpers(client, monitor, helpers, "the nodes to pull the images with the assets", give_up_if_late)
+    except (EngineError, SlowPullError) as error:
+        client.console.say(f"continues without the images that have the assets: {error}")
 
 
 def warnings_of(exchange: Exchange, results: Results) -> Iterator[str]:
