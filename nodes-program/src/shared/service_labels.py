@@ -81,7 +81,7 @@ REGISTRIES_LABEL = "digitalocean-swarm.registries-of"
 # login. applications/stack/compose/translate/jobs.ts sets the first.
 JOB_LABEL = "digitalocean-swarm.job"
 LOGIN_LABEL = "digitalocean-swarm.job-login"
-# On the service of a job's run, and on its container: the job's name.
+# On the service of a job's run, and on its container: the job's name. Empty for `run SERVICE COMMAND`.
 RUN_LABEL = "digitalocean-swarm.run-of"
 # On the temporary objects of nodes/: the ID of the manager that asks, and that of its process.
 CALLER_LABEL = "digitalocean-swarm.asked-by"
