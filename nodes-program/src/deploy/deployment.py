@@ -33,7 +33,7 @@ from deploy.apply.shadowed import (
 )
 from deploy.apply.slow_stops import report_slow_stops
 from deploy.apply.spread import spread_replicas
-from deploy.apply.stages import Stages
+from deploy.apply.stages import Goal, Stages
 from deploy.inspect.urls import Urls
 from deploy.model.facts import Facts, ImageConfig
 from deploy.plan.networks import unused_networks
@@ -46,6 +46,7 @@ from deploy.verify.permissions import report_permissions
 from deploy.verify.routes import RouteCheck
 from deploy.verify.services import ServiceCheck
 from deploy.verify.statuses import StatusCheck
+from deploy.verify.suspects import possible_backends
 from deploy.verify.written_files import WrittenFiles
 from files.scan import Scan
 from model.health import is_failing
@@ -145,11 +146,11 @@ class Deployment:
             errors = (
                 findings_of(self.prepare_routes_and_images())
                 or self.apply()
-                or self.route_check.errors(self.monitor, self.status_check, self.poll_services)
-                or self.status_check.errors(self.monitor, self.poll_services)
-                or self.asset_check.errors(self.monitor, self.poll_services)
+                or self.check_sites()
+                or self.finish(Goal.SERVICES)
+                or self.finish(Goal.DRAINED)
                 # A task may have crashed while the URLs were awaited.
-                or self.await_services()
+                or self.await_services(Goal.DRAINED)
             )
             self.stages.label_one_offs()
             errors = errors or findings_of(self.service_check.errors(self.pin_new_tasks()))
@@ -186,6 +187,36 @@ class Deployment:
         stack = self.monitor.swarm
         spread_replicas(self.console, self.plan, stack, self.request.seconds, self.hand_over_if_requested)
         return Outcome(is_live=True)
+
+    def check_sites(self) -> list[Finding]:
+        """Checks the URLs, although background services may still be draining. Returns the errors."""
+        held_back = self.stages.held_back()
+        errors = self.check_routes() or self.check_pages()
+
+        # A service without a port can be a backend after all, through a socket in a shared volume.
+        fronts = [
+            *(route.service for route in self.route_check.failed),
+            *self.status_check.fronts_without_backend,
+        ]
+        backends = {service.name for front in fronts for service in possible_backends(self.plan, front)}
+        if held_back & backends:
+            self.route_check.failed = []
+            self.status_check.failed = {}
+            return self.await_services(Goal.SERVICES) or self.check_routes() or self.check_pages()
+        return errors
+
+    def check_routes(self) -> list[Finding]:
+        return self.route_check.errors(self.monitor, self.status_check, self.poll_services)
+
+    def check_pages(self) -> list[Finding]:
+        errors = self.status_check.errors(self.monitor, self.poll_services)
+        return errors or self.asset_check.errors(self.monitor, self.poll_services)
+
+    def finish(self, goal: Goal) -> list[Finding]:
+        """Waits for what the goal still lacks, and then checks the pages again. Returns the errors."""
+        if not self.stages.awaited(goal):
+            return []
+        return self.await_services(goal) or self.check_pages()
 
     def remaining_errors(self) -> Sequence[str]:
         """Runs the last checks of the URLs once the release is live, and returns the lines of any error.
@@ -263,7 +294,7 @@ class Deployment:
         """Polls the stack during a wait for URLs, and raises ServicesFailedError if a service has failed. A
         task that crashes explains a URL's failure better than its status does."""
         self.poll()
-        if errors := self.await_services():
+        if errors := self.await_services(Goal.SITES):
             raise ServicesFailedError(*errors)
 
     def prepare_routes_and_images(self) -> list[str]:
@@ -277,8 +308,8 @@ class Deployment:
         return pull_before_stopping(self.client, self.monitor, self.plan, self.hand_over_if_requested)
 
     def apply(self) -> list[Finding]:
-        """Creates the plan's networks, configs, secrets and volumes, and deploys its services. Returns the
-        failures."""
+        """Creates the plan's networks, configs, secrets and volumes, and deploys its services until the URLs
+        can be judged. Returns the failures."""
         self.client.remove_networks(self.plan.networks_to_remove)
         for network in self.plan.networks_to_create:
             self.client.create_network(network)
@@ -288,7 +319,7 @@ class Deployment:
             return findings_of(errors)
         self.prepare_volumes()
         share_assets(self.client, self.monitor, self.plan, self.fallback, self.hand_over_if_requested)
-        return self.await_services()
+        return self.await_services(Goal.SITES)
 
     def prepare_volumes(self) -> None:
         """Sets the owners of new volumes, and copies the container files that a new mount would hide into its
@@ -313,8 +344,8 @@ class Deployment:
         if owners or self.plan.copies:
             self.monitor.poll()
 
-    def await_services(self) -> list[Finding]:
-        self.failures = self.stages.run()
+    def await_services(self, goal: Goal) -> list[Finding]:
+        self.failures = self.stages.run(goal)
         return report.explain(self.console, self.monitor, self.failures, self.request.seconds)
 
     def pin_new_tasks(self) -> Swarm:

@@ -35,8 +35,7 @@ class Health(Enum):
     # Some replicas of the service's new version are not running yet.
     STARTING = auto()
     # All replicas are running, so dependent services may start. But the replicas have not run long enough to
-    # count as healthy, do not listen yet, or old tasks are still stopping. A one-off stays in this state
-    # until it exits.
+    # count as healthy, or do not listen yet. A one-off stays in this state until it exits.
     STARTED = auto()
     HEALTHY = auto()
     # All replicas have exited with status 0, which is expected of this service.
@@ -107,6 +106,7 @@ class Monitor:
             name for name, service in self.services.items() if service.spec.has_clients and service.is_running
         }
         self.earlier_exits = {task.id for task in self.tasks() if task.has_exited}
+        self.earlier_stops = {task.id for task in self.stopping(self.tasks())}
 
         for service in self.services.values():
             if not is_failing(self.swarm, service, service.lifecycle):
@@ -262,7 +262,7 @@ class Monitor:
     def health(self, name: str) -> Health:
         """Returns how far the service `name` has got: STARTING until all new replicas run, STARTED until they
         are stable, and then HEALTHY. Returns COMPLETED if all replicas have exited as expected, and REMOVED
-        if the service is gone."""
+        if the service is gone. Old tasks that are still draining do not count."""
         service = self.services.get(name)
         if service is None:
             return Health.REMOVED
@@ -276,7 +276,7 @@ class Monitor:
             watched and (watched.is_initializing or self.may_still_replace_tasks(service, watched))
         ):
             return Health.STARTING
-        if self.stopping(service.tasks) or self.port_problem(name):
+        if self.port_problem(name):
             return Health.STARTED
         if service.has_completed:
             return Health.COMPLETED
@@ -354,6 +354,11 @@ class Monitor:
             for task in tasks
             if task.has_process and not task.is_wanted and self.swarm.is_up(task.node_id)
         ]
+
+    def is_draining(self, name: str) -> bool:
+        """Returns whether a service still runs a task that was told to stop during this deployment."""
+        tasks = self.services[name].tasks if name in self.services else []
+        return any(task.id not in self.earlier_stops for task in self.stopping(tasks))
 
     def is_active(self, name: str) -> bool:
         """Returns whether a container of a service runs."""

@@ -29,6 +29,7 @@ from shared.service_labels import LISTENS_LABEL, PRE_START_LABEL
 # After this long in one state, the progress says what a task waits for.
 SLOW_SECONDS = 10
 INITIALIZING = "it is still running its init scripts"
+DRAINING = "an old task is still stopping"
 REASON_TEXTS = {
     Reason.ONE_OFF_FAILED: "has failed",
     Reason.UPDATE_FAILED: "failed in its update",
@@ -229,6 +230,11 @@ def delay_of(monitor: Monitor, name: str) -> Optional[Delay]:
         and (seconds := monitor.replacement_stable_seconds(name)) > STEADY_SECONDS
     ):
         return Delay("a task has exited, so its replacement must run", seconds)
+
+    for task in monitor.stopping(monitor.services[name].tasks if name in monitor.services else []):
+        first_seen, last_seen = monitor.seen_stopping[task.id]
+        if last_seen - first_seen > SLOW_SECONDS:
+            return Delay(DRAINING)
 
     for task in monitor.services[name].waiting_tasks if name in monitor.services else []:
         if task.state in STATE_DESCRIPTIONS and monitor.swarm.now - task.state_since > SLOW_SECONDS:

@@ -19,7 +19,7 @@ from client.update import update_service
 from deploy.apply.client import StackClient
 from deploy.apply.evidence import lines_of
 from deploy.apply.failures import FailureDetector, ServiceFailure
-from deploy.apply.handover import free_volumes_and_ports
+from deploy.apply.handover import Handover
 from deploy.apply.monitor import Health, Monitor
 from deploy.apply.report import explain
 from deploy.plan.databases import databases_sharing_image, may_be_database_in_plan, may_be_initializing
@@ -168,15 +168,10 @@ class Rollback:
             **{name: service.spec for name, service in services.items() if name not in removed},
             **restored,
         }
-        free_volumes_and_ports(client, self.deployment_monitor, list(changed.values()), final, self.seconds)
-        # A service that has taken over data stays, without tasks, until its predecessor is healthy.
-        for name in sorted(removed - failed_one_offs - self.predecessors.keys()):
-            client.remove(name)
-
+        handover = Handover(client, self.deployment_monitor, list(changed.values()), final)
         monitor = Monitor(client.who, client.request.name)
-        for spec in changed.values():
-            client.restore(spec)
-
+        # A service that has taken over data stays, without tasks, until its predecessor is healthy.
+        self.send_old_specs(handover, removed - failed_one_offs - self.predecessors.keys())
         monitor.watch(self.monitoring_plan(spec, services[name].spec) for name, spec in restored.items())
         for name in sorted((self.kept & self.predecessors.keys()) - self.protected - self.fallback.keys()):
             self.redeploy_new_version(monitor, services[name].spec, final)
@@ -209,6 +204,24 @@ class Rollback:
         for name in sorted((removed & self.predecessors.keys()) - self.kept):
             client.remove(name)
         return errors
+
+    def send_old_specs(self, handover: Handover, removed: set[str]) -> None:
+        """Removes the services in `removed`, and gives each of the handover's takers its old spec as soon as
+        its volumes and ports are free. The services with visitors go first."""
+        # The handover would lose sight of a removed service's tasks.
+        releasing = {
+            name for name in removed if handover.is_releasing(name) or handover.released_ports.get(name)
+        }
+        for name in sorted(removed - releasing):
+            self.client.remove(name)
+
+        names = sorted(handover.takers, key=lambda name: not handover.takers[name].takes_requests)
+        if waiting := [name for name in names if not handover.has_volumes(name)]:
+            self.client.console.say(f"restores {', '.join(waiting)} once the running tasks have stopped")
+        for name in handover.as_done(names, self.seconds, self.before_poll):
+            self.client.restore(handover.takers[name])
+        for name in sorted(releasing):
+            self.client.remove(name)
 
     def services_sharing_database_images(self) -> Mapping[str, Sequence[str]]:
         """Returns the jobs and services that must keep their new version because they share an image with an
@@ -274,7 +287,8 @@ class Rollback:
         use. `final` has each service's spec at the end of the rollback."""
         old = self.predecessors[spec.name]
         others = {name: other for name, other in final.items() if name != old.name}
-        free_volumes_and_ports(self.client, monitor, [spec], {**others, spec.name: spec}, self.seconds)
+        handover = Handover(self.client, monitor, [spec], {**others, spec.name: spec})
+        handover.await_takers([spec.name], self.seconds)
         if old.name == spec.name:
             self.client.restore(spec)
         else:
@@ -307,7 +321,8 @@ class Rollback:
         return ServicePlan(spec, action, lifecycle, has_listened=planned.has_listened if planned else None)
 
     def await_restored_services(self, monitor: Monitor, seconds: float) -> list[ServiceFailure]:
-        """Waits until the restored services are healthy. Returns the failures as soon as a service fails."""
+        """Waits until the restored services are healthy, but not for their draining tasks. Returns the
+        failures as soon as a service fails."""
         # There is no earlier version to return to, so nothing is gained by giving up on a service early.
         detector = FailureDetector(monitor, seconds, limits_outages=False)
         awaited = sorted(monitor.watched.keys() - self.were_failing)

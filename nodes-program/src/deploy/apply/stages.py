@@ -1,21 +1,34 @@
 """Sends the services of a plan to the swarm, each as soon as the services that it depends on are ready."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
+from enum import Enum, auto
 
 from client.inspect import poll_stack
 from client.update import update_service
+from deploy.apply.background import background_services, waits_for_old_task
 from deploy.apply.client import StackClient
 from deploy.apply.failures import FailureDetector, Reason, ServiceFailure
-from deploy.apply.handover import free_volumes_and_ports
+from deploy.apply.handover import Handover
 from deploy.apply.monitor import Health, Monitor
 from deploy.apply.report import Delay, delay_of
-from deploy.plan.operations import Action, Condition, Plan, Role, ServicePlan
+from deploy.plan.operations import Action, Condition, Plan, Role, ServicePlan, with_dependencies
 from deploy.plan.pre_start import begun_hook_entry
 from model.health import NO_NODE_SECONDS
 from model.service import Lifecycle, State
 from model.spec import Scale
 from shared.progress import wait_until
 from shared.service_labels import LIFECYCLE_LABEL
+
+
+class Goal(Enum):
+    """How far a deployment must get. Each goal includes the goals above it."""
+
+    # Every service that a site may need is healthy, so the URLs can be judged.
+    SITES = auto()
+    # Every service is healthy.
+    SERVICES = auto()
+    # The old tasks have stopped.
+    DRAINED = auto()
 
 
 class Stages:
@@ -34,6 +47,9 @@ class Stages:
         self.detector = FailureDetector(monitor, self.seconds)
         # The services that have not been sent yet.
         self.unsent = dict(plan.services)
+        self.background = background_services(plan, monitor)
+        # By name: the handover for which an unsent background service is waiting.
+        self.handovers: dict[str, Handover] = {}
         # The one-offs of earlier deployments that have not exited yet.
         self.running_one_offs = dict(plan.running_one_offs)
         # All that `print_wait` has printed. Its last line alone would not do: a crashing service has a delay,
@@ -41,9 +57,9 @@ class Stages:
         self.printed_lists: set[tuple[str, ...]] = set()
         self.printed_delays: set[tuple[str, Delay]] = set()
 
-    def run(self) -> list[ServiceFailure]:
-        """Deploys each stage, and waits until all services are healthy. Returns the failures as soon as a
-        service fails."""
+    def run(self, goal: Goal = Goal.DRAINED) -> list[ServiceFailure]:
+        """Deploys each stage, and waits until the goal is reached. Returns the failures as soon as a service
+        fails. A later call continues the deployment."""
         while True:
             self.before_poll()
 
@@ -59,25 +75,71 @@ class Stages:
                 continue
 
             # Nothing can be sent now. Find what to wait for, and check whether any of it has failed.
-            blocking = self.blocking_dependencies()
-            one_offs = self.awaited_one_offs()
-            pending = sorted(
-                name for name in self.monitor.watched if name in blocking or self.is_pending(name)
-            )
-            if not pending and not one_offs:
-                return []
-
-            # These services may be unhealthy only because they need a service that is not deployed yet.
-            early = set(pending) - blocking if self.unsent else set()
-            failures = self.detector.check_and_resume(self.client.console.say, pending, early)
-            if self.detector.is_late:
-                failures += [
-                    ServiceFailure(name, Reason.STILL_RUNNING) for name in one_offs if name not in pending
-                ]
-            if failures:
+            awaited = self.awaited(goal)
+            if failures := self.failures(awaited):
                 return failures
-            self.print_wait(sorted({*pending, *one_offs}))
+            if not awaited:
+                return []
+            self.print_wait(sorted(awaited - (self.unsent.keys() - self.handovers.keys())))
             self.monitor.pause_and_poll()
+
+    def awaited(self, goal: Goal) -> set[str]:
+        """Returns the services that keep the deployment from reaching a goal."""
+        unfinished = {*self.unsent, *self.pending()}
+        if goal is Goal.SITES:
+            working = {name for name in unfinished if self.is_working_in_background(name)}
+            unfinished -= working | self.held_back()
+        if goal is Goal.DRAINED:
+            watched = self.monitor.watched.items()
+            expected = (name for name, service in watched if not service.plan.was_failing)
+            unfinished.update(filter(self.monitor.is_draining, expected))
+        return unfinished.union(self.awaited_one_offs())
+
+    def pending(self) -> set[str]:
+        """Returns the services that were sent to the swarm, and must still become healthy."""
+        return self.blocking_dependencies().union(filter(self.is_pending, self.monitor.watched))
+
+    def held_back(self) -> set[str]:
+        """Returns the background services whose update is waiting for a draining task."""
+        stalled = {
+            *self.handovers,
+            *(name for name in self.background if waits_for_old_task(self.monitor, name)),
+        }
+        return {
+            name
+            for name in self.background
+            if name in stalled
+            or (name in self.unsent and stalled & with_dependencies([name], self.plan.services))
+        }
+
+    def is_working_in_background(self, name: str) -> bool:
+        """Returns whether a background service's new tasks have passed their health check."""
+        watched = self.monitor.watched.get(name)
+        is_checked = watched is not None and watched.spec.has_health_check and not watched.exits
+        return name in self.background and is_checked and self.monitor.health(name).is_started
+
+    def failures(self, awaited: Collection[str]) -> list[ServiceFailure]:
+        """Returns the services that have failed, or that are among the `awaited` services and have run out of
+        time. Raises EngineError if a handover has run out of time."""
+        # A service that is held back excuses no crash, because no other service needs it.
+        held_back = self.held_back()
+        pending = sorted(self.pending() - held_back)
+
+        # These services may be unhealthy only because they need a service that is not deployed yet.
+        early = set(pending) - self.blocking_dependencies() if self.unsent.keys() - held_back else set()
+        failures = self.detector.check_and_resume(self.client.console.say, pending, early)
+        if not self.detector.is_late or not awaited:
+            return failures
+
+        one_offs = [name for name in self.awaited_one_offs() if name not in pending]
+        failures += [ServiceFailure(name, Reason.STILL_RUNNING) for name in one_offs]
+        if failures or pending:
+            return failures
+
+        # Only draining tasks are left.
+        for name, handover in self.handovers.items():
+            raise handover.timeout_error([name])
+        return [ServiceFailure(name, Reason.TIMEOUT) for name in sorted(set(awaited) - self.unsent.keys())]
 
     def print_wait(self, names: Sequence[str]) -> None:
         """Prints a line such as "waits for db (it is initializing), web". Prints nothing if this list of
@@ -112,8 +174,10 @@ class Stages:
             )
 
         def can_be_sent(service: ServicePlan) -> bool:
-            """Returns whether a service's dependencies are ready, and no running one-off blocks it."""
-            return not self.is_blocked_by_one_off(service) and all(
+            """Returns whether a service's dependencies are ready, and no running task blocks it."""
+            if self.is_blocked_by_one_off(service) or self.is_blocked_by_handover(service.name):
+                return False
+            return all(
                 (name not in self.unsent or is_unchanged_in_stage(name)) and self.is_ready(name, service)
                 for name in service.needs
             )
@@ -144,6 +208,11 @@ class Stages:
             service.name in protected for protected in self.running_one_offs.values()
         )
 
+    def is_blocked_by_handover(self, name: str) -> bool:
+        if name in self.handovers and not self.handovers[name].is_done_for(name):
+            return True
+        return any(handover.is_releasing(name) for handover in self.handovers.values())
+
     def blocking_dependencies(self) -> set[str]:
         """Returns the services that were sent to the swarm but are not ready, and that other services are
         waiting for."""
@@ -166,7 +235,8 @@ class Stages:
 
     def deploy(self, stage: Sequence[ServicePlan]) -> None:
         """Sends one stage's services to the swarm, after freeing the ports and volumes that they need.
-        Services with fewer eligible nodes go first."""
+        Services with fewer eligible nodes go first. A background service that must wait for a draining task
+        is left for a later stage."""
         changing = [service for service in stage if service.action.changes_tasks]
 
         # Store what is about to start, so that it is known to be unverified after an interruption.
@@ -177,11 +247,16 @@ class Stages:
             ),
         )
         final = {**self.plan.unpruned, **{name: service.spec for name, service in self.plan.services.items()}}
-        free_volumes_and_ports(
-            self.client, self.monitor, [service.spec for service in changing], final, self.seconds
-        )
-        if changing:
-            self.client.console.say(f"deploys {', '.join(service.name for service in changing)}")
+        handover = Handover(self.client, self.monitor, [service.spec for service in changing], final)
+        handover.await_takers(handover.takers.keys() - self.background, self.seconds)
+        for name in handover.takers:
+            self.handovers.pop(name, None)
+            if not handover.is_done_for(name):
+                self.handovers[name] = handover
+
+        stage = [service for service in stage if service.name not in self.handovers]
+        if names := [service.name for service in stage if service.action.changes_tasks]:
+            self.client.console.say(f"deploys {', '.join(names)}")
 
         sent: list[ServicePlan] = []
         try:

@@ -59,6 +59,8 @@ class StatusCheck:
         self.recorded = recorded
         self.is_strict = urls.request.readiness_check
         self.responding: Sequence[Url] = []
+        # The URLs that have been found to fail only sometimes. A later check does not wait for them again.
+        self.unreliable: set[Url] = set()
         self.downtime = Downtime()
 
         self.attempt = AttemptStore(console.who, console.stack)
@@ -124,7 +126,13 @@ class StatusCheck:
             if not self.excuse(url.text, url.service)
         ]
         self.responding = urls
-        return self.check(monitor, urls, poll, "but it worked before this release")
+        reliable = [url for url in urls if url not in self.unreliable]
+        return self.check(monitor, reliable, poll, "but it worked before this release")
+
+    @property
+    def fronts_without_backend(self) -> list[str]:
+        """The services whose URLs have failed with a status that suggests a missing backend."""
+        return [url.service for url, page in self.failed.items() if page.status in STARTING_STATUSES]
 
     def remaining_errors(self, monitor: Monitor, poll: Callable[[], None]) -> list[Finding]:
         """Returns errors for the URLs that a rollback would not repair: they have failed since an earlier
@@ -194,9 +202,11 @@ class StatusCheck:
         needs_page = self.is_strict and self.plan.kind is Kind.UP and not url.route.allows_4xx
         return page.fails(url.route.allows_5xx, needs_page and url.text in self.had_page)
 
-    def timeouts(self, monitor: Monitor, began: float) -> Callable[[Url, Optional[int]], float]:
+    def timeouts(
+        self, monitor: Monitor, began: float, is_first_task: bool = False
+    ) -> Callable[[Url, Optional[int]], float]:
         """Returns a function that says for how many seconds a URL may fail with a status. began: the Unix
-        time at which the wait begins."""
+        time at which the wait begins. is_first_task: whether each server's first task starts the time."""
         start = time.monotonic()
 
         def timeout(url: Url, status: Optional[int]) -> float:
@@ -211,8 +221,12 @@ class StatusCheck:
             # The program's own error can still mean that its database is upgrading its files.
             if may_be_starting([server for server in servers if is_pulled_database(server.plan)], began):
                 return self.seconds
-            since = responding_since(monitor, servers, url.service, start) if self.is_strict else None
-            return usual if since is None else min(usual, round(since + ERROR_SECONDS - start))
+            since = responding_since(monitor, servers, url.service, start, is_first_task)
+            return (
+                usual
+                if since is None or not self.is_strict
+                else min(usual, round(since + ERROR_SECONDS - start))
+            )
 
         return timeout
 
@@ -222,8 +236,19 @@ class StatusCheck:
         """Waits for the URLs, and returns an error with logs for each URL that keeps failing. `why` ends each
         error's sentence."""
         began = time.time()
-        timeout = self.timeouts(monitor, began)
-        self.failed = self.await_pages(urls, lambda url, page: timeout(url, page.status), poll)
+        start = time.monotonic()
+        for_last_task = self.timeouts(monitor, began)
+        for_first_task = self.timeouts(monitor, began, is_first_task=True)
+
+        def timeout(url: Url, page: Page) -> float:
+            """A later replica gets its own time to warm up only if some request succeeds. Otherwise the first
+            replica fails too, although it has had its time."""
+            short, long = for_first_task(url, page.status), for_last_task(url, page.status)
+            is_overdue = short < long and short <= time.monotonic() - start
+            pages = samples(url.visit, MORE_SAMPLES)
+            return short if is_overdue and all(self.fails(url, page) for page in pages) else long
+
+        self.failed = self.await_pages(urls, timeout, poll)
 
         behind = [service for url in self.failed for service in possible_backends(self.plan, url.service)]
         findings = [
@@ -264,6 +289,7 @@ class StatusCheck:
             if failed := {url: page for url, page in usual.items() if self.fails(url, page)}:
                 return failed
             self.seen.update(usual)
+            self.unreliable.update(overdue)
             for url, page in overdue.items():
                 self.console.warn(
                     f"{url.text} works, but sometimes {page.symptom}. `digitalocean-swarm logs"

@@ -9,7 +9,7 @@ from deploy.apply.evidence import Finding, TaskLog
 from deploy.apply.monitor import SINCE_BEFORE, Monitor, Watched
 from deploy.apply.report import log_of
 from deploy.console import Console
-from deploy.plan.operations import Plan, ServicePlan
+from deploy.plan.operations import Plan, ServicePlan, with_dependencies
 from model.service import Lifecycle
 
 
@@ -36,7 +36,7 @@ def possible_backends(plan: Plan, front: str) -> list[ServicePlan]:
 
 def changed_servers(monitor: Monitor, services: Sequence[ServicePlan]) -> list[Watched]:
     """Returns the monitor's entries for the `services` that have changed and are meant to keep running."""
-    watched = (monitor.watched[service.name] for service in services)
+    watched = (monitor.watched[service.name] for service in services if service.name in monitor.watched)
     return [
         server
         for server in watched
@@ -52,16 +52,32 @@ def may_be_starting(servers: Sequence[Watched], since: float) -> bool:
     return any(not server.spec.has_health_check for server in servers)
 
 
-def responding_since(monitor: Monitor, servers: Sequence[Watched], front: str, now: float) -> Optional[float]:
+def responding_since(
+    monitor: Monitor, servers: Sequence[Watched], front: str, now: float, is_first_task: bool = False
+) -> Optional[float]:
     """Returns the monotonic time at which the last of `servers` became ready, or None if that is unknown for
     any server. A server with a readiness check or without ports is ready since its tasks run. The URL's
-    service `front`, and a server whose port the deployment has awaited, count as ready at `now`."""
+    service `front`, and a server whose port the deployment has awaited, count as ready at `now`.
+
+    is_first_task: whether a server is ready with its first task, instead of its last."""
+    plans = {name: watched.plan for name, watched in monitor.watched.items()}
     times = []
     for server in servers:
         name = server.spec.name
-        if server.spec.waits_until_ready or server.plan.has_listened is False:
+        has_no_port = server.plan.has_listened is False
+        # The compose file says that the site starts without this worker.
+        if has_no_port and name != front and front in with_dependencies([name], plans):
+            continue
+
+        if server.spec.waits_until_ready or has_no_port:
             tasks = monitor.services[name].live_tasks if name in monitor.services else []
-            times += [monitor.running_since.get(task.id, now) for task in tasks]
+            # A worker's new task may be waiting for its draining predecessor.
+            starts = [
+                monitor.running_since.get(task.id, now)
+                for task in tasks
+                if task.is_running or not has_no_port
+            ]
+            times += sorted(starts)[:1] if is_first_task else starts
         elif name == front or server.plan.must_listen:
             times.append(now)
         else:

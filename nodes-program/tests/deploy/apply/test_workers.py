@@ -112,11 +112,6 @@ class Release:
         self.cluster.services[name] = replace(current, tasks=tasks)
 
 
-@pytest.fixture(autouse=True)
-def no_handover(monkeypatch):
-    monkeypatch.setattr("deploy.apply.stages.free_volumes_and_ports", lambda *_: None)
-
-
 @pytest.mark.parametrize("is_first", [False, True])
 @pytest.mark.parametrize(
     "worker",

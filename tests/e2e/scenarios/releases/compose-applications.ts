@@ -18,6 +18,7 @@ import { lateVolume } from "../data/written-files/copies";
 import { workerRecipe } from "../manual/worker-recipe";
 import { assetWarnings, lostAssets } from "./cases/assets";
 import * as images from "./cases/built-images";
+import { brokenSiteDuringJob, lateBackendWithoutDependsOn } from "./cases/draining";
 import * as causes from "./cases/failure-causes";
 import * as tasks from "./cases/new-tasks";
 import * as ready from "./cases/readiness";
@@ -69,6 +70,8 @@ export async function ordinaryReleases(world: World, outside: Outside): Promise<
     silent: tasks.silentBackend,
     hanging: withGallery(({ stack, site }) => hangingReleases(stack, site)),
     ready: withGallery(({ stack, site }) => ready.oldTaskServes(stack, site)),
+    "long-job": withGallery(({ stack, site }) => brokenSiteDuringJob(stack, site, "start-first")),
+    "only-worker": withGallery(({ stack, site }) => brokenSiteDuringJob(stack, site, "stop-first")),
     undone: commandRollsBack,
     "new-volume": lateVolume,
   };
@@ -104,6 +107,7 @@ export async function comparedReleases(world: World, outside: Outside): Promise<
     crash: tasks.lateCrash,
     waiting: tasks.slowDependency,
     busy: tasks.busyWorker,
+    "late-api": lateBackendWithoutDependsOn,
     celery: workerRecipe,
     digest: stack => images.sameDigest(stack, outside),
     hidden: stack => images.hiddenFiles(stack, outside),
