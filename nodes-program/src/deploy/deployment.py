@@ -319,7 +319,8 @@ class Deployment:
             return findings_of(errors)
         self.prepare_volumes()
         share_assets(self.client, self.monitor, self.plan, self.fallback, self.hand_over_if_requested)
-        return self.await_services(Goal.SITES)
+        # Without a rollback, an early verdict would only leave the deployment half done.
+        return self.await_services(Goal.SITES if self.should_roll_back else Goal.SERVICES)
 
     def prepare_volumes(self) -> None:
         """Sets the owners of new volumes, and copies the container files that a new mount would hide into its
@@ -371,6 +372,10 @@ class Deployment:
         # A service whose files were moved to a new path cannot return to its old version.
         moved = {name for name, spec in self.fallback.items() if has_moved_files(spec)}
         rollback = self.roll_back(one_offs.protected | moved) if self.should_roll_back else None
+        try:
+            self.stages.complete_handovers(rollback.kept if rollback else self.plan.services)
+        except EngineError as error:
+            findings = [*findings, Finding(str(error))]
         if self.plan.kind is Kind.RESTART:
             self.client.attempt.replace(unproven=self.facts.unproven)
 

@@ -4,6 +4,8 @@ import pytest
 from helpers.cluster import APPLICATION, service
 from helpers.timed_release import TimedRelease, version_of
 
+from deploy.apply.failures import FailureDetector, Reason
+
 JOB = 170
 CHECKED = {"healthcheck": {"test": ["CMD", "true"]}}
 AFTER_WEB = {"worker": ["web"]}
@@ -80,6 +82,23 @@ def test_the_draining_tasks_of_the_site_itself_delay_nothing(monkeypatch):
     release = TimedRelease(monkeypatch, {"web": site()}, is_broken, {("web", 1): JOB, ("web", 2): JOB})
     assert_rolled_back_in_time(release)
     assert release.now < 30
+
+
+def test_a_stop_first_site_is_judged_while_its_last_old_replica_drains(monkeypatch):
+    services = {"web": site(order="stop-first", replicas=2)}
+    assert_rolled_back_in_time(TimedRelease(monkeypatch, services, is_broken, {("web", 1): JOB}))
+
+
+@pytest.mark.parametrize("cause", ["URL", "service"])
+def test_a_failure_without_a_rollback_leaves_no_worker_stopped(monkeypatch, cause):
+    services = {"web": site(), "worker": server("uploads", order="stop-first")}
+    release = TimedRelease(monkeypatch, services, is_broken, {("worker", 1): JOB})
+    if cause == "service":
+        reasons = {"shop_web": Reason.NOT_RESTARTED}
+        monkeypatch.setattr(FailureDetector, "permanent_failure_reason", lambda _, name: reasons.get(name))
+
+    assert "Nothing was rolled back" in release.run(rollback=False)
+    assert release.updates[-1] == (JOB, "worker", 2, 1)
 
 
 @pytest.mark.parametrize("version", [2, 3])

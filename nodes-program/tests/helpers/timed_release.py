@@ -66,14 +66,14 @@ class TimedRelease:
         self.overlaps = set()
         self.said = []
 
-    def request(self, version):
+    def request(self, version, **fields):
         services = {key: {**entry, "image": f"app:{version}"} for key, entry in self.services.items()}
         asked = request(services, release=self.needs, readiness_check=True)
-        return replace(asked, seconds=120)
+        return replace(asked, seconds=120, **fields)
 
-    def run(self, version=2):
+    def run(self, version=2, **fields):
         """Returns the deployment's error, or an empty string."""
-        asked = self.request(version)
+        asked = self.request(version, **fields)
         plan = self.cluster.plan(asked, listening=self.listening)
         assert not plan.refusals
         self.patch(asked)

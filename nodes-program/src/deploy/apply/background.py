@@ -1,4 +1,4 @@
-"""Finds the background services, whose draining tasks must not delay the verdict on a site."""
+"""Finds the services for which the verdict on a site does not have to wait, although they are unfinished."""
 
 from deploy.apply.monitor import Monitor
 from deploy.plan.operations import Plan, ServicePlan
@@ -42,3 +42,14 @@ def waits_for_old_task(monitor: Monitor, name: str) -> bool:
         return False
     is_held_back = any(task.desired_state is State.READY for task in service.live_tasks)
     return is_held_back and bool(monitor.stopping(service.tasks))
+
+
+def serves_only_new_version(monitor: Monitor, name: str) -> bool:
+    """Returns whether a service's requests all go to stable new tasks, while its last replicas are waiting
+    for their draining predecessors."""
+    if not waits_for_old_task(monitor, name) or monitor.port_problem(name):
+        return False
+    service = monitor.services[name]
+    started = [task for task in service.live_tasks if task.desired_state is not State.READY]
+    lifecycle = monitor.watched[name].lifecycle
+    return bool(started) and all(monitor.is_steady(service, task, lifecycle) for task in started)

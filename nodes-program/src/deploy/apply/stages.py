@@ -5,7 +5,7 @@ from enum import Enum, auto
 
 from client.inspect import poll_stack
 from client.update import update_service
-from deploy.apply.background import background_services, waits_for_old_task
+from deploy.apply.background import background_services, serves_only_new_version, waits_for_old_task
 from deploy.apply.client import StackClient
 from deploy.apply.failures import FailureDetector, Reason, ServiceFailure
 from deploy.apply.handover import Handover
@@ -80,14 +80,15 @@ class Stages:
                 return failures
             if not awaited:
                 return []
-            self.print_wait(sorted(awaited - (self.unsent.keys() - self.handovers.keys())))
+            dependents = self.unsent.keys() - self.handovers.keys()
+            self.print_wait(sorted(awaited - dependents or self.held_back() - dependents))
             self.monitor.pause_and_poll()
 
     def awaited(self, goal: Goal) -> set[str]:
         """Returns the services that keep the deployment from reaching a goal."""
         unfinished = {*self.unsent, *self.pending()}
         if goal is Goal.SITES:
-            working = {name for name in unfinished if self.is_working_in_background(name)}
+            working = {name for name in unfinished if self.is_ready_for_verdict(name)}
             unfinished -= working | self.held_back()
         if goal is Goal.DRAINED:
             watched = self.monitor.watched.items()
@@ -112,11 +113,14 @@ class Stages:
             or (name in self.unsent and stalled & with_dependencies([name], self.plan.services))
         }
 
-    def is_working_in_background(self, name: str) -> bool:
-        """Returns whether a background service's new tasks have passed their health check."""
+    def is_ready_for_verdict(self, name: str) -> bool:
+        """Returns whether a service that is not healthy yet already does all that a site may need of it."""
         watched = self.monitor.watched.get(name)
-        is_checked = watched is not None and watched.spec.has_health_check and not watched.exits
-        return name in self.background and is_checked and self.monitor.health(name).is_started
+        if watched is None or watched.exits:
+            return False
+        if name in self.background and watched.spec.has_health_check:
+            return self.monitor.health(name).is_started
+        return serves_only_new_version(self.monitor, name)
 
     def failures(self, awaited: Collection[str]) -> list[ServiceFailure]:
         """Returns the services that have failed, or that are among the `awaited` services and have run out of
@@ -268,6 +272,15 @@ class Stages:
                 sent.append(self.unsent.pop(service.name))
         finally:
             self.monitor.watch(sent)
+
+    def complete_handovers(self, names: Collection[str]) -> None:
+        """Sends the services in `names` that a failed deployment has stopped and not sent yet, once their old
+        tasks have drained. They would otherwise stay stopped."""
+        for name, handover in sorted(self.handovers.items()):
+            if name in names and not self.detector.is_late:
+                self.print_wait([name])
+                for _ in handover.as_done([name], self.seconds, self.before_poll):
+                    self.deploy([self.unsent[name]])
 
     def eligible_node_count(self, service: ServicePlan) -> int:
         """Returns among how many nodes the scheduler chooses for a service; 0 if that does not matter."""

@@ -71,12 +71,8 @@ def responding_since(
 
         if server.spec.waits_until_ready or has_no_port:
             tasks = monitor.services[name].live_tasks if name in monitor.services else []
-            # A worker's new task may be waiting for its draining predecessor.
-            starts = [
-                monitor.running_since.get(task.id, now)
-                for task in tasks
-                if task.is_running or not has_no_port
-            ]
+            # A task that does not run may be waiting for its draining predecessor.
+            starts = [monitor.running_since[task.id] for task in tasks if task.is_running]
             times += sorted(starts)[:1] if is_first_task else starts
         elif name == front or server.plan.must_listen:
             times.append(now)
