@@ -25,7 +25,7 @@ const NO_PASSPHRASE =
   "Pulumi lacks the passphrase of the stack's secrets. Run `read -rs PULUMI_CONFIG_PASSPHRASE && export PULUMI_CONFIG_PASSPHRASE`, type the passphrase, and run this command again";
 
 /** The time limit for a Pulumi CLI command, in seconds. It may have to transfer a large state and decrypt many secrets. */
-const PULUMI_SECONDS = 300;
+export const PULUMI_SECONDS = 300;
 
 /** Reads a file that was named on the command line. `-` is stdin. @throws CommandFailed if it cannot be read. */
 export async function readFileOrStdin(file: string): Promise<string> {

@@ -9,8 +9,8 @@ import { stackFiles } from "../../components/common/pulumi-stacks";
 import { readText } from "../../components/common/text";
 import { PrivateFolder } from "../../components/ssh/private-folder";
 import { report } from "../common/print";
-import { CommandFailed, run } from "../common/process";
-import { parse, pulumi, type Source } from "./cli";
+import { CommandFailed, messageOf, run } from "../common/process";
+import { parse, promptIfPassphraseMissing, pulumi, type Source } from "./cli";
 import { type Config, readConfig } from "./config";
 import { withSortedSecrets, YAML_OPTIONS } from "./config-layout";
 
@@ -42,7 +42,7 @@ export class ConfigFile {
   private parsed: unknown;
 
   private constructor(
-    private readonly stack: string,
+    public readonly stack: string,
     public readonly file: string,
   ) {
     this.text = readText(file);
@@ -61,6 +61,14 @@ export class ConfigFile {
 
   public read(): Promise<Config> {
     return readConfig({ stack: this.stack });
+  }
+
+  /** Like `read`, but prompts for a missing passphrase. */
+  public readWithPassphrase(): Promise<Config> {
+    return this.read().catch(async (error: unknown) => {
+      if (await promptIfPassphraseMissing(messageOf(error))) return this.read();
+      throw error;
+    });
   }
 
   /**
@@ -82,12 +90,13 @@ export class ConfigFile {
   /**
    * Applies all changes or none: Pulumi edits a copy, which then replaces the file. Values are never passed
    * as arguments, because `ps` would show them.
+   * @param text - The text to change, in place of the file's own.
    */
-  public async change(changes: readonly ConfigChange[]): Promise<void> {
+  public async change(changes: readonly ConfigChange[], text = this.text): Promise<void> {
     const folder = new PrivateFolder();
     try {
       const copy = path.join(folder.path, path.basename(this.file));
-      writeFileSync(copy, this.text);
+      writeFileSync(copy, text);
       const edit = (verb: readonly string[], keys: readonly string[], stdin?: string) =>
         pulumi({ stack: this.stack }, ["config", ...verb, "--config-file", copy, "--path", ...keys], stdin);
 

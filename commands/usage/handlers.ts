@@ -22,6 +22,7 @@ export interface Verbs {
   rollback: typeof import("../verbs/rollback");
   run: typeof import("../verbs/run");
   ssh: typeof import("../verbs/ssh");
+  "staging/staging": typeof import("../verbs/staging/staging");
   "status/status": typeof import("../verbs/status/status");
   "take-back": typeof import("../verbs/take-back");
   "topology/topology": typeof import("../verbs/topology/topology");

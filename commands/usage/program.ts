@@ -23,6 +23,7 @@ import {
   USER_FLAG,
   YES_FLAG,
 } from "./options";
+import { addStaging } from "./staging";
 import { addVolumes } from "./volumes";
 
 const SERVICE = "a service such as shop_web, or just web if only one stack has such a service";
@@ -157,6 +158,7 @@ program
 
 program.commandsGroup("Setup:");
 addInit(program);
+addStaging(program);
 program
   .command("doctor")
   .summary("checks this machine and the account")

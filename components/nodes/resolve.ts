@@ -26,8 +26,10 @@ const MAX_NODES = 10_000;
 const LONGEST_HOSTNAME = 63;
 /** The length of the random suffix that Pulumi appends to a droplet's name, such as "-1a2b3c4". */
 const RANDOM_SUFFIX_LENGTH = 8;
-const HOSTNAME_LABEL = /^[a-z]([a-z0-9-]{0,18}[a-z0-9])?$/;
-const HOSTNAME_RULE = "use at most 20 lower case letters, digits and hyphens, starting with a letter";
+/** The maximum length of a cluster's or a pool's name. */
+export const LONGEST_NAME = 20;
+const HOSTNAME_LABEL = new RegExp(`^[a-z]([a-z0-9-]{0,${LONGEST_NAME - 2}}[a-z0-9])?$`);
+const HOSTNAME_RULE = `use at most ${LONGEST_NAME} lower case letters, digits and hyphens, starting with a letter`;
 const REVISION = /^[a-z0-9]([a-z0-9-]{0,10}[a-z0-9])?$/;
 
 /** Reports a validation error if the name cannot be used in a hostname. */

@@ -14,8 +14,8 @@ import {
 } from "../../../components/applications/stack/compose/tree";
 import { decodeValue, readSettings } from "../../../components/program/settings";
 import { report } from "../../common/print";
-import { CommandFailed, messageOf } from "../../common/process";
-import { promptIfPassphraseMissing, type Source } from "../../pulumi/cli";
+import { CommandFailed } from "../../common/process";
+import type { Source } from "../../pulumi/cli";
 import type { ConfigEntry } from "../../pulumi/config";
 import { type ConfigChange, ConfigFile } from "../../pulumi/config-file";
 import { pathBelow } from "../../pulumi/config-path";
@@ -38,10 +38,7 @@ export async function configuredStacks(source: Source): Promise<ConfiguredStack[
     throw new CommandFailed("`env` needs the Pulumi stack itself: leave out --outputs");
 
   const file = await ConfigFile.of(source);
-  const config = await file.read().catch(async (error: unknown) => {
-    if (await promptIfPassphraseMissing(messageOf(error))) return file.read();
-    throw error;
-  });
+  const config = await file.readWithPassphrase();
 
   const key = `${config.project}:stacks`;
   const entry = config.entries[key];

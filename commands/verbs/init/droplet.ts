@@ -25,13 +25,10 @@ export const apiOf = (token: string): Api => new Api(token, process.env.DIGITALO
  * previous token.
  */
 export function promptForToken(questions: Questions, isRepeated = false): Promise<string> {
-  const { DIGITALOCEAN_TOKEN, DIGITALOCEAN_ACCESS_TOKEN } = process.env;
-  const variable =
-    DIGITALOCEAN_ACCESS_TOKEN && !DIGITALOCEAN_TOKEN ? "DIGITALOCEAN_ACCESS_TOKEN" : "DIGITALOCEAN_TOKEN";
   return questions.prompt({
     text: `DigitalOcean API token${isRepeated ? " (Enter for the same)" : ""}`,
     byDefault: isRepeated ? "" : undefined,
-    variable: isRepeated ? undefined : variable,
+    variable: isRepeated ? undefined : tokenVariable(),
     isSecret: true,
     async parse(token) {
       if (!token) return "";
@@ -92,4 +89,12 @@ async function promptForAddress(questions: Questions): Promise<string> {
       return isIPv4(address) ? address : refuse(`"${typed}" is not an address such as 203.0.113.7`);
     },
   });
+}
+
+/** Returns the name of the environment variable from which the API token is read. */
+export function tokenVariable(): string {
+  const { DIGITALOCEAN_TOKEN, DIGITALOCEAN_ACCESS_TOKEN } = process.env;
+  return DIGITALOCEAN_ACCESS_TOKEN && !DIGITALOCEAN_TOKEN
+    ? "DIGITALOCEAN_ACCESS_TOKEN"
+    : "DIGITALOCEAN_TOKEN";
 }

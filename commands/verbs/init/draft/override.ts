@@ -30,7 +30,7 @@ interface Entry {
 }
 
 /** YAML 1.1 also quotes words such as `no`. */
-const inline = (value: unknown): string =>
+export const inline = (value: unknown): string =>
   stringify(value, { collectionStyle: "flow", lineWidth: 0, version: "1.1", blockQuote: false }).trim();
 
 /** Keeps Compose from reading a "$" as the start of a variable. */

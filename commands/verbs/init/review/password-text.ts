@@ -13,7 +13,7 @@ const BEFORE = anyOf(
 );
 const AFTER = /$|[\s;&,"'})]/;
 
-const escaped = (text: string): string => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, "\\$&");
+export const escaped = (text: string): string => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, "\\$&");
 
 /**
  * Replaces a password where the text uses it as a password: in a URL, or after a key or option such as

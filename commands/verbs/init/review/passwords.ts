@@ -26,7 +26,7 @@ import { hasPassword, replacePassword, WORD_BREAK } from "./password-text";
 import { randomSecret, weakSecretPredicate } from "./secrets";
 
 /** MySQL's replication allows no more than 32 characters. */
-const PASSWORD_BYTES = 16;
+export const PASSWORD_BYTES = 16;
 const COMMAND_KEYS = [["command"], ["entrypoint"], ["healthcheck", "test"]];
 
 export interface Password {

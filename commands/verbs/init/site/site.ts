@@ -233,11 +233,7 @@ async function ingressArgsFor(
 ): Promise<Site["ingress"]> {
   const zones = await api.list<{ name: string }>("domains", "domains");
   const externalHosts = hosts.filter(host => !zones.some(({ name }) => isInZone(host, name)));
-  // Each host is a domain of its own, so that the other records of its zone are left alone.
-  const names = {
-    domains: [...new Set(hosts.map(host => host.replace("*.", "")))],
-    records: hosts.some(isWildcard) ? ["@", "*"] : ["@"],
-  };
+  const names = dnsNamesFor(hosts);
   if (externalHosts.length === 0) return { ...names, loadBalancer };
 
   const elsewhere = `${externalHosts.join(", ")} is not in DigitalOcean's DNS`;
@@ -248,3 +244,9 @@ async function ingressArgsFor(
   say(`${elsewhere}. The first deployment will print the DNS records for you to create.`);
   return { ...names, dns: Dns.Elsewhere, loadBalancer };
 }
+
+/** Makes each host a domain of its own, so that the other records of its zone are left alone. */
+export const dnsNamesFor = (hosts: readonly string[]): { domains: string[]; records: string[] } => ({
+  domains: [...new Set(hosts.map(host => host.replace("*.", "")))],
+  records: hosts.some(isWildcard) ? ["@", "*"] : ["@"],
+});

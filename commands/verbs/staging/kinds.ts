@@ -1,0 +1,106 @@
+/** Tells the values that staging may copy from those that it needs its own of. */
+import {
+  isConfidential,
+  NO_SECRET,
+  passwordIn,
+  PUBLIC_NAME,
+  SECRET,
+  SIGNING_KEY,
+} from "../../../components/applications/stack/compose/weak-secrets";
+import { hostNamesOf, type ServiceView } from "../init/draft/view";
+import { anyOf, LOCAL_ADDRESS } from "../init/guesses";
+
+export interface Setting {
+  readonly name: string;
+  readonly value: string;
+  /** Whether production encrypts the value, or keeps it out of the repository. */
+  readonly isPrivate: boolean;
+}
+
+export type Kind =
+  | "harmless"
+  /** A key that only the application checks. */
+  | "signing-key"
+  | "secret"
+  /** The address of a database or a queue outside the stack. */
+  | "data-store"
+  /** Anything else that may be secret, or may lead to production. A random value cannot replace it. */
+  | "other";
+
+const FURTHER_SECRET = /(PW|_PIN|^PIN|PASSPHRASE|PEPPER|CREDENTIALS?|SECRETS|KEYS|_AUTH)$/i;
+const DATA_STORE_ADDRESS = anyOf(
+  /(DATABASE|DB|PG|POSTGRES|MYSQL|MARIADB|MONGO|REDIS|VALKEY|MEMCACHED?)\w*(UR[IL]|HOST|SERVER|ADDR|DSN)/,
+  /(BROKER|AMQP|RABBITMQ|KAFKA|QUEUE|CACHE|SEARCH|ELASTIC|MEILI)\w*(UR[IL]|HOST|SERVER|ADDR|DSN)/,
+  /CONNECTION_?STRING/,
+);
+/** Whoever knows such an address can write to it. */
+const RECEIVER = /WEBHOOK|PING|HEARTBEAT|ALERT|NOTIFY|DSN/;
+const PRIVATE_HOST = /^(10|192\.168|172\.(1[6-9]|2\d|3[01]))\.[\d.]+$|\.db\.ondigitalocean\.com$/;
+
+export const isSecretName = (name: string): boolean => SECRET.test(name) || FURTHER_SECRET.test(name);
+
+/** Returns whether a text has only words and small numbers, unlike a key or a token. */
+export const isReadable = (text: string): boolean =>
+  (text.match(/[a-z\d]+/gi) ?? []).every(word =>
+    /^([A-Za-z][a-z]{0,14}|[A-Z]{1,12}|\d{1,6}|\w{1,4})$/.test(word),
+  );
+
+/** Returns the host in a URL, a connection string or a plain address. */
+function hostIn(value: string): string | undefined {
+  const match =
+    /:\/\/(?:.*@)?([\w.-]*)/.exec(value) ??
+    /\b(?:host|server|data source)=([\w.-]*)/i.exec(value) ??
+    /^([\w-]+(?:\.[\w-]+)+)(?::\d+)?(?:,|$)/.exec(value);
+  return match?.[1];
+}
+
+export class Kinds {
+  private readonly ownHosts: readonly string[];
+
+  /** @param siteHosts - The host names of production and of staging. */
+  public constructor(
+    private readonly services: readonly ServiceView[],
+    siteHosts: readonly string[],
+  ) {
+    const names = services.flatMap(hostNamesOf);
+    this.ownHosts = [...names, ...names.map(name => `tasks.${name}`), ...siteHosts, "0.0.0.0"];
+  }
+
+  /** Returns the password in an address of one of the stack's own services. */
+  public ownPasswordIn(value: string): string | undefined {
+    const password = hostIn(value) === undefined || this.outsideHostIn(value) ? undefined : passwordIn(value);
+    return password === "" ? undefined : password;
+  }
+
+  public of({ name: written, value, isPrivate }: Setting): Kind {
+    const name = written.toUpperCase();
+    const outsideHost = this.outsideHostIn(value);
+    if (outsideHost) {
+      const hasOtherProtocol = /^(?!https?:|wss?:|smtps?:)[\w+:]+:\/\//i.test(value);
+      if (DATA_STORE_ADDRESS.test(name) || PRIVATE_HOST.test(outsideHost)) return "data-store";
+      if (hasOtherProtocol || /:\/\/[^/]*@/.test(value) || (RECEIVER.test(name) && value.includes("://")))
+        return "other";
+    }
+
+    const isSwitchOrPath = NO_SECRET.test(value) && isReadable(value);
+    if (isSwitchOrPath || (!isPrivate && PUBLIC_NAME.test(name))) return "harmless";
+    if (SIGNING_KEY.test(name) || name === "APP_KEY") return "signing-key";
+    if (/BUCKET(_NAME)?$/.test(name) && !this.services.some(({ software }) => software === "minio"))
+      return "other";
+
+    const password = this.ownPasswordIn(value);
+    const rest = password ? value.replace(password, "") : value;
+    // A committed `SORT_KEY=name` is no secret.
+    const isSecret = isSecretName(name) && (isPrivate || !name.endsWith("KEY"));
+    if (isSecret || (hostIn(value) === undefined && isConfidential(name, value)))
+      // A random key would not open the application's credentials, and so keep it from starting.
+      return name === "RAILS_MASTER_KEY" || value.includes("\n") ? "other" : "secret";
+    return isPrivate && !isReadable(rest) ? "other" : "harmless";
+  }
+
+  private outsideHostIn(value: string): string | undefined {
+    const host = hostIn(value)?.toLowerCase();
+    const isOwn = (own: string) => own.toLowerCase() === host;
+    return host && !this.ownHosts.some(isOwn) && !LOCAL_ADDRESS.test(host) ? host : undefined;
+  }
+}
