@@ -5,6 +5,7 @@ import * as path from "node:path";
 import { createServer, type TLSSocket } from "node:tls";
 
 import execa from "execa";
+import { parseDocument, type YAMLMap } from "yaml";
 
 import { ask } from "../../clients/account-api";
 import { failuresDuring, pageOf, type Site } from "../../clients/https";
@@ -18,6 +19,7 @@ import type { World } from "../../runner/world";
 const PAGE = "docs/recipes.md";
 const PASSWORD = "the-second-password";
 const LOGIN_PASSWORD = "only for the $team";
+const STAGING_PAYMENT_KEY = "test-Hc5Vb8Ns3Jd6";
 const PAYMENT_KEY = "live-Zq7Lw2Xv9Rk4TpNe";
 
 export async function hasBooks({ world, swarm }: Tutorial, stack = "prod"): Promise<void> {
@@ -310,32 +312,39 @@ export async function staging(tutorial: Tutorial): Promise<void> {
     );
   const before = await production();
 
-  await reader.save("compose.staging.yaml", reader.adapted(blockOf(PAGE, "!override")));
   const trusted = await taggedDroplets(world);
-  await reader.follow(PAGE, "Staging");
+  await reader.follow(PAGE, "Staging", [
+    [/API token: /, world.lab.token],
+    [/PAYMENT_KEY \[random\]: /, STAGING_PAYMENT_KEY],
+    [/(in place of \S+|SESSION_KEY) \[\S+\]: /, ""],
+  ]);
+  const override = await reader.run("cat compose.staging.yaml");
   assert.equal(await taggedDroplets(world), trusted, "production's managed database would trust staging");
   const address = await reader.run("pulumi stack output --stack staging ingressAddress");
   const stagingSite = { ...site, name: "staging.example.org", address };
   await world.eventually(120, "staging's certificate", () => pageOf(stagingSite));
-  await stagingLogin(tutorial, stagingSite);
+  await stagingLogin(tutorial, stagingSite, override);
   await reader.follow(PAGE, "Copy production's data");
   await hasBooks(tutorial, "staging");
   await logIn(tutorial, "$POSTGRES_PASSWORD", "staging");
   assert.doesNotMatch(await swarm("status --stack staging"), /invoices/);
-  assert.match(await swarm("ssh --stack staging manager-0 hostname"), /^staging-manager-0/m);
+  assert.match(await swarm("ssh --stack staging manager-0 hostname"), /^swarm-staging-manager-0/m);
 
   await inheritsNoSecret(tutorial);
   await refusesTrailingStack(tutorial);
-  await namesStaging(tutorial);
+  await namesStaging(tutorial, override);
   await reader.run("pulumi preview --expect-no-changes");
 
   await reader.paste("pulumi destroy --stack staging --remove");
   assert.equal(await production(), before);
 }
 
-async function stagingLogin({ reader, site }: Tutorial, stagingSite: Site): Promise<void> {
-  const override = reader.adapted(blockOf(PAGE, "basicauth"));
-  await reader.save("compose.staging.yaml", `${override}jobs: !reset null\n`);
+async function stagingLogin({ reader, site }: Tutorial, stagingSite: Site, override: string): Promise<void> {
+  const keys = ["services", "web", "deploy", "labels"];
+  const labels = parseDocument(reader.adapted(blockOf(PAGE, "basicauth"))).getIn(keys) as YAMLMap;
+  const document = parseDocument(override);
+  for (const { key, value } of labels.items) document.setIn([...keys, String(key)], value);
+  await reader.save("compose.staging.yaml", document.toString());
   await reader.follow(PAGE, "A login in front of staging", [[/Password: /, LOGIN_PASSWORD]]);
 
   const visitWith = (password: string) =>
@@ -349,7 +358,10 @@ async function stagingLogin({ reader, site }: Tutorial, stagingSite: Site): Prom
 async function inheritsNoSecret({ reader, swarm, storage, url }: Tutorial): Promise<void> {
   const values = `exec web sh -c 'echo "$MODE,$PAYMENT_KEY,$(cat /app/.env)"'`;
   assert.match(await swarm(values), new RegExp(`^Pulumi stack: prod\nswarm,${PAYMENT_KEY},PAYMENT_KEY=`));
-  assert.match(await swarm(`--stack staging ${values}`), /^Pulumi stack: staging\nswarm,,# unset\n/);
+  assert.match(
+    await swarm(`--stack staging ${values}`),
+    new RegExp(`^Pulumi stack: staging\nswarm,${STAGING_PAYMENT_KEY},PAYMENT_KEY=${STAGING_PAYMENT_KEY}\n`),
+  );
 
   const stored = await reader.run(
     "pulumi stack export --stack staging --show-secrets; pulumi config --stack staging --show-secrets",
@@ -375,7 +387,7 @@ async function refusesTrailingStack({ swarm }: Tutorial): Promise<void> {
 }
 
 /** Checks the advice of the CLI, of the program and of the manager's script, and a question. */
-async function namesStaging({ reader, swarm }: Tutorial): Promise<void> {
+async function namesStaging({ reader, swarm }: Tutorial, override: string): Promise<void> {
   const refusal = await swarm("volumes export nothing --stack staging", 2);
   const [, advice = ""] = /`digitalocean-swarm (--stack staging .*?)`/.exec(refusal) ?? [];
   assert.match(await swarm(advice), /^Pulumi stack: staging\n[^]*shop_data/);
@@ -386,7 +398,7 @@ async function namesStaging({ reader, swarm }: Tutorial): Promise<void> {
   assert.match(question, /Continue in the Pulumi stack staging\?/);
 
   // From this machine, `status` would get only the login's 401.
-  await reader.save("compose.staging.yaml", reader.adapted(blockOf(PAGE, "!override")));
+  await reader.save("compose.staging.yaml", override);
   await swarm("env unset --stack staging LOGIN");
   await swarm("deploy --stack staging --yes");
   // The health check must keep passing, or the swarm replaces the containers.
@@ -398,7 +410,8 @@ async function namesStaging({ reader, swarm }: Tutorial): Promise<void> {
   );
 
   const moveData = `  db: { volumes: ["/srv/db:/var/lib/postgresql/data"] }`;
-  await reader.run(`sed -i '1a\\${moveData}' compose.staging.yaml`);
+  await swarm("env unset --stack staging PAYMENT_KEY");
+  await reader.run(`sed -i '/^services:/a\\${moveData}' compose.staging.yaml`);
   const log = await reader.run("! pulumi up --stack staging --yes --skip-preview 2>&1");
   assert.match(log, /PAYMENT_KEY.*`digitalocean-swarm --stack staging env set PAYMENT_KEY /);
   assert.match(log, /stack shop: error: [^]*digitalocean-swarm --stack staging volumes export/);
