@@ -108,6 +108,10 @@ export interface SwarmView extends ServiceList, JobList, Partial<WrittenFiles> {
   readonly hasTunnel?: boolean;
   /** The live release of each stack. */
   readonly releases?: readonly Release[];
+  /** The stacks whose maintenance page is on. */
+  readonly maintenancePages?: readonly string[];
+  /** The secret that gets a check past a maintenance page. No report may contain it. */
+  readonly pagePass?: string;
   readonly raft: Raft;
   readonly violations: readonly SwarmProblem[];
   /** Warnings of services whose replicas all run on one node. */

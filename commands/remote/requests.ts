@@ -69,6 +69,7 @@ export type Request =
       readonly include?: readonly string[];
       readonly asks?: boolean;
     }
+  | { readonly action: "maintenance-page"; readonly stack: string | null; readonly is_on: boolean }
   | { readonly action: "remove"; readonly name: string; readonly source: string }
   | { readonly action: "move"; readonly name: string; readonly to: string; readonly source: string }
   | { readonly action: "export"; readonly name: string; readonly source: string; readonly stop: boolean }
@@ -109,6 +110,7 @@ export const HANDLERS: Readonly<Record<Request["action"], readonly [string, stri
   restart: ["cli.restart", "restart"],
   releases: ["cli.releases", "releases"],
   rollback: ["cli.rollback", "rollback"],
+  "maintenance-page": ["cli.maintenance_page", "switch"],
   containers: ["cli.containers", "containers"],
   logs: ["cli.logs", "logs"],
   "kept-logs": ["cli.kept_logs", "kept_logs"],

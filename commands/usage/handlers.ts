@@ -15,6 +15,7 @@ export interface Verbs {
   "image/image": typeof import("../verbs/image/image");
   "init/init": typeof import("../verbs/init/init");
   logs: typeof import("../verbs/logs");
+  "maintenance-page": typeof import("../verbs/maintenance-page");
   "orphans/orphans": typeof import("../verbs/orphans/orphans");
   releases: typeof import("../verbs/releases");
   "replace/replace": typeof import("../verbs/replace/replace");

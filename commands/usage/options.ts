@@ -37,6 +37,12 @@ export function count(text: string): number {
   return Number(text);
 }
 
+export function onOrOff(text: string): "on" | "off" {
+  const word = text.toLowerCase();
+  if (word !== "on" && word !== "off") throw new InvalidArgumentError("It must be `on` or `off`.");
+  return word;
+}
+
 export const MAX_PORT = 65_535;
 
 /** Parses a TCP port on the command line. */

@@ -18,6 +18,7 @@ import {
   FORCE_RUN_FLAG,
   JSON_FLAG,
   NODE_FLAG,
+  onOrOff,
   STACK_FLAG,
   tcpPort,
   USER_FLAG,
@@ -134,6 +135,15 @@ program
   )
   .option(...YES_FLAG)
   .action(verb("rollback"));
+program
+  .command("maintenance-page")
+  .summary("shows visitors a maintenance page")
+  .description(
+    "makes the proxy answer a stack's URLs with 503 and a plain page, or ends that; the services keep running, and you can still deploy",
+  )
+  .argument("<on|off>", "whether visitors get the page", onOrOff)
+  .argument("[stack]", "a stack of the swarm, such as shop; needed only if there are several stacks")
+  .action(verb("maintenance-page"));
 program
   .command("run")
   .summary("runs a job, or a command in a new container")

@@ -8,6 +8,7 @@ import { request } from "node:https";
 import { checkServerIdentity, TLSSocket } from "node:tls";
 
 import { certificateAdvice } from "./certificate-advice";
+import { isMaintenancePage, PASS_HEADER } from "./maintenance-page";
 import { lookUp } from "./name-lookup";
 import { urlAt } from "./ports";
 import {
@@ -47,6 +48,8 @@ export interface Route {
   readonly mayFail?: boolean;
   /** The form of the ingress, if it is known. It decides the advice for a certificate. */
   readonly hasBalancer?: boolean;
+  /** Returns the secret that gets a request past a maintenance page. It is called only if such a page responds. */
+  readonly findPass?: () => Promise<string | undefined>;
 }
 
 /** A published port of a cluster without an ingress. */
@@ -62,7 +65,8 @@ export interface UrlProblem {
    * `answer`: the request did not reach the service. `connection`: no response arrived, possibly because of this
    * machine's network. `dns`: the hostname does not point to the ingress. `trust`: the certificate is not valid for
    * visitors. `expiry`: the certificate was not renewed in time. `status`: the service responded with a server error.
-   * `setup`: the response is typical of an application that is not set up for its URL, but an API may respond so.
+   * `setup`: the response is typical of an application that is not set up for its URL, but an API may respond so. Or a
+   * maintenance page hides the application.
    */
   readonly kind: "answer" | "connection" | "dns" | "trust" | "expiry" | "status" | "setup";
   /** `what` describes the problem, and `todo` the fix. Each is a sentence without a full stop. */
@@ -108,10 +112,16 @@ export async function checkUrl(
   const start = new URL(url.replace("*", "ingress-check"));
   const { hostname } = start;
 
+  const send = async (path: string, headers: OutgoingHttpHeaders) => {
+    const result = await httpsGet(hostname, path, address, headers);
+    const pass = isMaintenancePage(result.response) && (await route.findPass?.());
+    return pass && !result.distrust
+      ? httpsGet(hostname, path, address, { ...headers, [PASS_HEADER]: pass })
+      : result;
+  };
+
   const [result, recordProblems] = await Promise.all([
-    sample(start, requests, (path, headers) => httpsGet(hostname, path, address, headers)).catch(
-      (error: unknown) => reasonOf(error),
-    ),
+    sample(start, requests, send).catch((error: unknown) => reasonOf(error)),
     address ? dnsProblems(hostname, address.replace(/:\d+$/, "")) : [],
   ]);
 
@@ -213,8 +223,8 @@ export function respondsOk(host: string, path: string, address: string): Promise
 
 /**
  * Sends an HTTPS GET request for `host` to `address`. Returns the response, the certificate's expiry date, whether
- * the certificate covers the host, and any reason to distrust it. The request contains no secret, so it is sent even
- * if the certificate is invalid.
+ * the certificate covers the host, and any reason to distrust it. The request is sent even if the certificate is
+ * invalid, unless it has the pass of a maintenance page.
  */
 function httpsGet(
   host: string,
@@ -225,7 +235,7 @@ function httpsGet(
   const options = {
     servername: host,
     headers: { ...extraHeaders, host },
-    rejectUnauthorized: false,
+    rejectUnauthorized: PASS_HEADER in extraHeaders,
     agent: false,
   };
   const signal = AbortSignal.timeout(REQUEST_MS);
@@ -262,6 +272,13 @@ function responseProblems(route: Route, { response, page }: Visit<HttpResult>): 
         ? "The proxy has no route for this URL. Check that the service has a task, and look for invalid labels in the proxy's log"
         : "Check that the ingress proxy is running and passes the load balancer's health check",
     );
+
+  if (isMaintenancePage(page)) {
+    const what = `${url} shows a maintenance page, so this machine has not checked ${service}`;
+    const todo =
+      "Checks get past the page only with a certificate that this machine trusts, and with SSH access";
+    return [{ kind: "setup", what, todo }];
+  }
 
   // The proxy sets this header to identify the service that it chose. `ids` lists the expected values.
   const id = headers["x-route-id"];

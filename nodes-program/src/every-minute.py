@@ -127,9 +127,11 @@ def lead(node: str) -> None:
 
             run_due_jobs(node, time.time())
         if services_with_label(INGRESS_LABEL):
+            from client.maintenance_page import update_pages
             from client.unavailable import update_unavailable_routes
 
             update_unavailable_routes(node)
+            update_pages(node)
         if services_with_label(OWNER_LABEL):
             from nodes.listening import save_listening_of_all_stacks
 

@@ -1,6 +1,7 @@
 /** Builds the report of `status`, and formats it as text. */
 import { withNewToken } from "../../../components/common/advice";
 import type { Problem } from "../../../components/common/problem";
+import { pageIsOn } from "../../../components/network/maintenance-page";
 import type { UrlStatus } from "../../../components/network/url-check";
 import type { NodeOutput } from "../../../components/nodes/node";
 import { bytesText, table } from "../../common/table";
@@ -60,6 +61,8 @@ export interface StatusReport {
   readonly jobs: readonly JobStatus[];
   /** The live release of each stack. Missing if no manager responded. */
   readonly releases?: readonly Release[];
+  /** The stacks whose maintenance page is on. They do not affect `healthy`. Missing if no manager responded. */
+  readonly maintenancePages?: readonly string[];
   readonly ports: readonly PortStatus[];
   readonly urls: readonly UrlStatus[];
   /** The volumes and paths with data. `disk` is the usage of the file system that holds each, such as `12 %`. */
@@ -127,6 +130,7 @@ export function buildReport(
     ...(swarm
       ? {
           releases: swarm.releases,
+          maintenancePages: swarm.maintenancePages,
           raft: swarm.raft,
           backsUp: swarm.backsUp,
           backup: lastBackupTime(swarm, "backup")?.toISOString(),
@@ -212,7 +216,7 @@ function nodeStatus(
 
 /** Formats the report as text: a summary, tables of the nodes and the services, and each problem with its fix. */
 export function formatReport(report: StatusReport, now = new Date()): string {
-  const { nodes, findings, files, placement, sampleKeys } = report;
+  const { nodes, findings, files, placement, sampleKeys, maintenancePages = [] } = report;
   const engines = [...new Set(nodes.flatMap(({ engine }) => engine ?? []))].sort();
   const runtimes = new Set(nodes.flatMap(({ containerd }) => (containerd ? [containerd] : [])));
   const rows = nodes.map(node => [
@@ -227,7 +231,9 @@ export function formatReport(report: StatusReport, now = new Date()): string {
   ]);
 
   const notes = reachabilityProblems(report).filter(({ mayBeMeant }) => mayBeMeant);
-  const hasWarnings = notes.length + files.warnings.length + placement.length + sampleKeys.length > 0;
+  const hasWarnings = [notes, files.warnings, placement, sampleKeys, maintenancePages].some(
+    list => list.length > 0,
+  );
   const nothingIsWrong = `Nothing ${hasWarnings ? "else " : ""}is wrong`;
   const head = ["NODE", "ROLE", "STATE", "AVAILABILITY", "ENGINE", "DISK", "MEMORY", "CERTIFICATE"];
   return [
@@ -262,6 +268,7 @@ export function formatReport(report: StatusReport, now = new Date()): string {
       : []),
     ...(placement.length > 0 ? ["Warning: replicas share a node.", ...placement.map(paragraphOf), ""] : []),
     ...(notes.length > 0 ? ["If a site does not answer:", ...notes.map(paragraphOf), ""] : []),
+    ...maintenancePages.flatMap(stack => [`Warning: ${pageIsOn(stack)}.`, ""]),
     ...(findings.length === 0
       ? [
           report.unasked

@@ -19,13 +19,14 @@ const REQUESTS = 10;
  */
 export async function checkUrls(
   { openPorts, controlEndpoint }: Cluster,
-  { services, routes, ports = [], releases = [], assets = [] }: SwarmView,
+  { services, routes, ports = [], releases = [], assets = [], pagePass }: SwarmView,
 ): Promise<UrlStatus[]> {
   const address = services.map(({ Spec }) => Spec.Labels?.[ADDRESS_LABEL]).find(Boolean);
   const form = services.map(({ Spec }) => Spec.Labels?.[INGRESS_LABEL]).find(Boolean);
   const hasBalancer = form === undefined ? undefined : form !== "direct";
   // For each URL that has served a page before: whether 400, 403 or 404 is now an error, or only a warning.
   const pages = new Map(releases.flatMap(release => Object.entries(release.pages ?? {})));
+  const findPass = () => Promise.resolve(pagePass);
   const sorted = routes.toSorted((first, second) => first.url.localeCompare(second.url));
   const publicPorts = ports.filter(({ port }) => openPorts && hasUrl(port, openPorts));
   const portResults = await eachOf(publicPorts, AT_A_TIME, async route => {
@@ -37,7 +38,12 @@ export async function checkUrls(
 
   return [
     ...(await eachOf(sorted, AT_A_TIME, route =>
-      checkUrl({ ...route, hasBalancer, needsPage: pages.get(route.url) }, address, new Date(), REQUESTS),
+      checkUrl(
+        { ...route, hasBalancer, findPass, needsPage: pages.get(route.url) },
+        address,
+        new Date(),
+        REQUESTS,
+      ),
     )),
     ...portResults.flat(),
   ].map(page => withAssetProblem(page, assets));

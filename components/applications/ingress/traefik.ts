@@ -18,6 +18,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 
 import { INGRESS_LABEL, INGRESS_NETWORK } from "../../network/ingress";
+import { PASS_HEADER } from "../../network/maintenance-page";
 import type { LetsEncryptOptions, ProxyImages } from "./args";
 import { FORGED_HEADERS } from "./forwarding-headers";
 
@@ -90,6 +91,8 @@ export const MIDDLEWARES = {
       customRequestHeaders: {
         // An empty value removes a header.
         ...Object.fromEntries(FORGED_HEADERS.map(name => [name, ""])),
+        // The routers have read this secret by now.
+        [PASS_HEADER]: "",
         // Traefik sees only HTTP behind a load balancer.
         "X-Forwarded-Proto": "https",
         "X-Forwarded-Port": "443",

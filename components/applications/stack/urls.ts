@@ -6,6 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { UserError } from "../../common/errors";
 import { isRunByDeploy, log, logMessage } from "../../common/log";
 import { known, oncePerRun } from "../../common/run";
+import { pageIsOn } from "../../network/maintenance-page";
 import { hasUrl, urlAt } from "../../network/ports";
 import {
   checkPort,
@@ -22,6 +23,7 @@ import type { Compose } from "./compose/compose";
 import { treeOf } from "./compose/tree";
 import type { StackContext } from "./context";
 import type { DeploymentResult } from "./deployment-result";
+import { PageLookup } from "./maintenance-page";
 import { portsOf } from "./ports";
 import { ingressOf } from "./program-ingress";
 
@@ -93,7 +95,12 @@ export async function checkUrls(context: StackContext, deployed: Deployed): Prom
   const required = new Set(
     deployed.routes.filter(route => deployed.isNew && !route.mayFail).map(({ url }) => url),
   );
-  const routes = deployed.routes.map(route => ({ ...route, hasBalancer: ingress?.hasBalancer }));
+  const page = new PageLookup(context);
+  const routes = deployed.routes.map(route => ({
+    ...route,
+    hasBalancer: ingress?.hasBalancer,
+    findPass: page.findPass,
+  }));
   const checks = await Promise.all(
     routes.map(async route => ({
       route,
@@ -104,6 +111,9 @@ export async function checkUrls(context: StackContext, deployed: Deployed): Prom
 
   if (!ingress && statuses.length === 0) statuses.push(...(await checkPorts(context, deployed)));
   logMessage(parent, { kind: "checked-stack", text: context.name });
+
+  // A deployment has said so itself.
+  if (!deployed.isNew && (await page.wasSeen())) void log.warn(pageIsOn(context.name), parent);
 
   const errors: string[] = [];
   for (const { url, service, problems } of statuses) {

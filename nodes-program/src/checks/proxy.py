@@ -8,12 +8,14 @@ import socket
 import ssl
 from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import Enum, auto
 from functools import cache
 from typing import Optional
 
 from checks.visit import REQUEST_SECONDS, Response, Visitor
+from client.maintenance_page import read_pass
+from model.maintenance_page import PAGE_ID, PASS_HEADER
 from model.spec import ServiceSpec
 from model.traefik import CHECK_HEADER, ID_HEADER, UNAVAILABLE_ID, Route
 from shared.service_labels import INGRESS_LABEL
@@ -52,6 +54,15 @@ def is_proxy_error(response: Response) -> bool:
     headers = response.headers
     is_bare = "Server" not in headers and "Content-Type" not in headers
     return response.status == 500 and is_bare and headers.get("Content-Length") == "21"
+
+
+def is_maintenance_page(response: Response) -> bool:
+    return response.headers.get(ID_HEADER) == PAGE_ID
+
+
+def pass_for(response: Response) -> Mapping[str, str]:
+    """Returns the header that gets a request past a maintenance page, if the response is such a page."""
+    return {PASS_HEADER: read_pass()} if is_maintenance_page(response) else {}
 
 
 @dataclass(frozen=True)
@@ -114,19 +125,20 @@ class Proxy:
         return None
 
     def visitor(self, route: Route) -> Visitor:
-        """Returns an HTTP client that requests the route's host through the proxy."""
+        """Returns an HTTP client that requests the route's host through the proxy, past any maintenance
+        page."""
 
         def connect() -> http.client.HTTPConnection:
             connection = http.client.HTTPConnection(route.host)
             connection.sock = self.connect(route.host)
             return connection
 
-        return Visitor(connect, {"X-Forwarded-Proto": "https"})
+        return Visitor(connect, {"X-Forwarded-Proto": "https"}, repeat_with=pass_for)
 
     def past_middlewares(self, route: Route) -> Visitor:
         """Returns an HTTP client that bypasses the route's middlewares with the secret test token."""
         visitor = self.visitor(route)
-        return Visitor(visitor.connect, {**visitor.headers, CHECK_HEADER: route.token}, "HEAD")
+        return replace(visitor, headers={**visitor.headers, CHECK_HEADER: route.token}, method="HEAD")
 
     def connect(self, host: str) -> socket.socket:
         """Opens a socket to the proxy. Uses TLS for `host`, unless the connection bypasses a load balancer

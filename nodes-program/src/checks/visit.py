@@ -78,6 +78,8 @@ class Visitor:
     method: str = "GET"
     body_bytes: int = 0
     cookies: dict[str, str] = field(default_factory=dict)
+    # Returns further headers with which to repeat the request that got a response, if any.
+    repeat_with: Optional[Callable[[Response], Mapping[str, str]]] = None
 
     def visit(self, url: str) -> Page:
         """Requests a URL, and follows its redirects as long as they stay on the same host."""
@@ -102,13 +104,18 @@ class Visitor:
             return Response(NO_RESPONSE)
 
     def request(self, url: str) -> Response:
+        response = self.send(url, self.headers)
+        further = self.repeat_with(response) if self.repeat_with else {}
+        return self.send(url, {**self.headers, **further}) if further else response
+
+    def send(self, url: str, headers: Mapping[str, str]) -> Response:
         """Sends one request with the stored cookies, and stores the cookies of the response."""
         parts = urlsplit(url)
         path = (parts.path or "/") + (f"?{parts.query}" if parts.query else "")
         cookies = "; ".join(f"{name}={value}" for name, value in self.cookies.items() if value)
         with closing(self.connect()) as connection:
             connection.request(
-                self.method, path, headers={**self.headers, **({"Cookie": cookies} if cookies else {})}
+                self.method, path, headers={**headers, **({"Cookie": cookies} if cookies else {})}
             )
             response = connection.getresponse()
             body = read_start(response, 30 if response.status == 503 else self.body_bytes)

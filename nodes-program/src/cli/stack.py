@@ -20,6 +20,7 @@ from deploy.apply.readiness import add_readiness_checks
 from deploy.apply.shadowed import COPY_SECONDS
 from deploy.console import Console
 from deploy.deployment import Deployment, Outcome
+from deploy.maintenance_page import behind_any_page
 from deploy.model.compose import File
 from deploy.model.facts import Facts, ImageConfig
 from deploy.model.request import Request
@@ -88,7 +89,8 @@ class LiveStack:
         client = StackClient(self.request, self.console)
         if plan.kind is Kind.ROLLBACK:
             plan = add_readiness_checks(client, self.swarm, plan, lambda: None)
-        outcome = Deployment(client, lock, self.swarm, self.facts, plan, images).run()
+        with behind_any_page(self.console):
+            outcome = Deployment(client, lock, self.swarm, self.facts, plan, images).run()
         if outcome.error:
             self.console.say(f"error: {outcome.error}")
         return outcome

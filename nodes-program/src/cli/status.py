@@ -28,6 +28,7 @@ from client.inspect import (
     list_objects,
     without_runs,
 )
+from client.maintenance_page import read_pass, stacks_with_page
 from client.parse import parse_swarm
 from client.state import State, find_config
 from client.timers import has_volume_backups, timer_of
@@ -84,6 +85,8 @@ def status(checks_assets: bool = False, node_ids: Optional[Mapping[str, str]] = 
             **({} if others else describe_files(swarm, {})),
             "otherNodes": others,
             "routes": [route.as_json for route in served_routes(swarm)],
+            "maintenancePages": stacks_with_page(COMMAND),
+            "pagePass": read_pass(),
             "raft": {"voters": quorum.voters, "reachable": quorum.reachable, "mayFail": quorum.may_fail},
             "violations": list(map(describe_violation, problems)),
             "placement": [

@@ -20,6 +20,7 @@ from model.traefik import (
     HTTP_ROUTER,
     ID_HEADER,
     INGRESS_NETWORK,
+    REJECT_WITH_503,
     UNAVAILABLE_ID,
     Name,
     is_enabled,
@@ -32,7 +33,7 @@ from shared.engine import Json, ask
 from shared.service_labels import INGRESS_LABEL, OWNER_LABEL, STACK_LABEL, UNAVAILABLE_LABEL
 
 NAME = "digitalocean-swarm-unavailable"
-# Any other router, such as a maintenance page, may take the requests of a service that is new or scaled to 0.
+# Any other router may take the requests of a service that is new or scaled to 0.
 LOWEST_PRIORITY = -1_000_000
 
 
@@ -95,10 +96,10 @@ def fallback_routers_of(
     """Yields a copy of each Traefik router of a service, which has a lower priority and responds with 503.
 
     A copy ranks just below its router once the service has run, and otherwise below all routers. The proxy's
-    own routers and the routers for test requests are not copied.
+    own routers, those of a maintenance page, and the routers for test requests are not copied.
 
     current: the copies that exist already."""
-    if not is_enabled(spec) or spec.label(INGRESS_LABEL):
+    if not is_enabled(spec) or spec.label(INGRESS_LABEL) or spec.label(UNAVAILABLE_LABEL):
         return
 
     for name, options in objects_of(spec).items():
@@ -136,10 +137,7 @@ def fallback_service_spec(routers: Sequence[Mapping[str, str]], proxy: ServiceSp
     }
     objects = {
         Name(HTTP_MIDDLEWARE, f"{NAME}-id"): {f"headers.customResponseHeaders.{ID_HEADER}": UNAVAILABLE_ID},
-        Name(HTTP_MIDDLEWARE, NAME): {
-            "ipAllowList.sourceRange": "0.0.0.0/32",
-            "ipAllowList.rejectStatusCode": "503",
-        },
+        Name(HTTP_MIDDLEWARE, NAME): REJECT_WITH_503,
         Name("http.services", NAME): {"loadBalancer.server.port": "80"},
         **{Name(HTTP_ROUTER, f"{NAME}-{i}"): options for i, options in enumerate(routers)},
     }

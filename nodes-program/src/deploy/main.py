@@ -19,6 +19,7 @@ from deploy.apply.recovery import record_generation, track_mounts
 from deploy.apply.shadowed import resume_copies
 from deploy.console import Console
 from deploy.deployment import Deployment
+from deploy.maintenance_page import behind_any_page
 from deploy.model.request import Request
 from deploy.output import print_outputs, print_plan
 from deploy.prepare import Prepared, prepare, read_initial_facts
@@ -105,6 +106,8 @@ def run_plan(client: StackClient, lock: DeploymentLock, prepared: Prepared) -> D
     seconds = 2 * request.seconds + plan.extra_seconds
     with deploying(client.who, swarm, request.name, plan.services, seconds):
         deployment = Deployment(client, lock, swarm, facts, plan, images, losses.scans)
-        if error := deployment.run().error:
+        with behind_any_page(client.console):
+            error = deployment.run().error
+        if error:
             client.console.fail(error)
     return deployment

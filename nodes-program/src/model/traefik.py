@@ -21,6 +21,8 @@ CHECK_HEADER = "X-Route-Check"
 
 HTTP_ROUTER = "http.routers"
 HTTP_MIDDLEWARE = "http.middlewares"
+# The options of a middleware that responds to every request with 503.
+REJECT_WITH_503 = {"ipAllowList.sourceRange": "0.0.0.0/32", "ipAllowList.rejectStatusCode": "503"}
 LABEL = re.compile(r"traefik\.((?:http|tcp|udp)\.\w+)\.([^.]+)\.(.+)", re.IGNORECASE)
 # Maps each Traefik option that refers to another Traefik object to the kind of that object.
 REFERENCES = {

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from client import unavailable, update
+from client import maintenance_page, unavailable, update
 from client.unavailable import NAME, update_unavailable_routes
 from deploy.apply import client
 from deploy.plan.operations import Action, ServicePlan
@@ -70,7 +70,7 @@ class Engine:
 @pytest.fixture
 def engine(monkeypatch):
     made = Engine()
-    for module in (unavailable, update, client):
+    for module in (maintenance_page, unavailable, update, client):
         monkeypatch.setattr(module, "ask", made.ask)
     made.put(service("web", 10))
     return made

@@ -29,12 +29,16 @@ export interface ProxyOptions extends Partial<Pick<ProxySettings, "flags">> {
   readonly port: number;
   /** The URL of an ACME directory, from which the proxy orders its certificate. @default Traefik's own certificate */
   readonly authority?: string;
+  /** Serves the Engine API, from which the proxy reads the route. @default a file has the route */
+  readonly engine?: http.Server;
 }
 
 export interface RunningProxy {
   readonly process: execa.ExecaChildProcess;
   /** The port on loopback that stands for each of the proxy's ports. */
   readonly ports: Readonly<Record<string, number>>;
+  /** Returns what Traefik has printed so far. */
+  readonly log: () => string;
   /** Sends a request to the entry point that serves the sites. */
   readonly send: (options?: https.RequestOptions, body?: string) => Promise<http.IncomingMessage>;
 }
@@ -75,7 +79,13 @@ export class Loopback {
   }
 
   /** Starts Traefik with a route from `HOST` to an application. @throws With Traefik's output, if Traefik exits. */
-  public async startProxy({ hasBalancer, port, authority, flags }: ProxyOptions): Promise<RunningProxy> {
+  public async startProxy({
+    hasBalancer,
+    port,
+    authority,
+    flags,
+    engine,
+  }: ProxyOptions): Promise<RunningProxy> {
     // Without an authority nothing is ordered, but no test may know the address of Let's Encrypt.
     const server = authority ?? `https://${LOOPBACK}:${port}`;
     const form = { address: LOOPBACK, ...(hasBalancer ? { trusted: "10.0.0.0/16" } : { node: "m", server }) };
@@ -89,9 +99,14 @@ export class Loopback {
       routers: { shop: { rule: `Host(\`${HOST}\`)`, service: "shop", ...ownCertificate } },
       services: { shop: { loadBalancer: { servers: [{ url: `http://${LOOPBACK}:${port}` }] } } },
     };
-    for (const name of ["dynamic", "certificates"]) mkdirSync(path.join(root, name));
+    for (const name of ["dynamic", "certificates", "questions"]) mkdirSync(path.join(root, name));
     writeFileSync(path.join(root, "dynamic/middlewares.yaml"), configs.middlewares.content);
-    writeFileSync(path.join(root, "dynamic/routes.yaml"), JSON.stringify({ http: routes }));
+    if (engine) {
+      this.servers.push(engine);
+      await once(engine.listen(path.join(root, "questions/filter")), "listening");
+    } else {
+      writeFileSync(path.join(root, "dynamic/routes.yaml"), JSON.stringify({ http: routes }));
+    }
 
     const ports = { 80: await freePort(), 443: await freePort(), 8480: await freePort() };
     const args = services.traefik.command.map(flag =>
@@ -100,6 +115,8 @@ export class Loopback {
         .replace(/=:(80|443|8480)$/, (_, written: "80") => `=${LOOPBACK}:${ports[written]}`),
     );
     const process = this.start("traefik", args, authority ? { LEGO_CA_CERTIFICATES: this.certificate } : {});
+    let log = "";
+    process.all?.on("data", (chunk: Buffer) => (log += chunk.toString()));
 
     const send: RunningProxy["send"] = (options, body) => {
       const request = (hasBalancer ? http : https).request({
@@ -114,7 +131,7 @@ export class Loopback {
       return responseTo(request.end(body));
     };
     await waitFor("Traefik's route", process, async () => (await send()).resume().statusCode === 200);
-    return { process, ports, send };
+    return { process, ports, send, log: () => log };
   }
 
   public start(program: string, args: string[], env: NodeJS.ProcessEnv = {}): execa.ExecaChildProcess {

@@ -60,6 +60,21 @@ async function problems(kind: string, route = ROUTE, now?: Date): Promise<string
   return status.problems.flatMap(problem => (problem.kind === kind ? problem.what : [])).join();
 }
 
+test("a maintenance page is no failure, and a server that is not trusted never gets the pass", async () => {
+  answer = { status: 503, headers: { ...PROXIED, "x-route-id": "maintenance-page" } };
+  const received: unknown[] = [];
+  const record: RequestListener = ({ headers }) => void received.push(headers["x-route-pass"]);
+  server.on("request", record);
+  const status = await checkUrl({ ...ROUTE, findPass: () => Promise.resolve("secret") }, address());
+  server.off("request", record);
+
+  expect(received).toEqual([undefined]);
+  expect(status.problems.map(({ kind }) => kind)).toEqual(["setup", "trust"]);
+  expect(status.problems[0]?.what).toMatch(
+    /shows a maintenance page, so this machine has not checked shop_web/,
+  );
+});
+
 test.each([
   [404, PROXIED, /^$/],
   [401, PROXIED, /^$/],

@@ -5,6 +5,7 @@ from functools import partial
 from typing import Optional
 
 from client.inspect import list_of_stack
+from client.maintenance_page import page_covering
 from client.unavailable import before_route_change
 from client.update import prepare_rollback, restore_service, update_service
 from deploy.console import Console
@@ -53,17 +54,19 @@ class StackClient:
         try:
             if service.action is Action.RESTART:
                 prepare_rollback(self.who, spec)
-            if service.action is Action.CREATE:
-                self.call("POST", "/services/create", spec.body, login)
-            else:
-                before_route_change(self.who, spec.name, spec)
-                update_service(self.who, spec.name, with_force_count, login)
+            with page_covering(self.who, spec):
+                if service.action is Action.CREATE:
+                    self.call("POST", "/services/create", spec.body, login)
+                else:
+                    before_route_change(self.who, spec.name, spec)
+                    update_service(self.who, spec.name, with_force_count, login)
         except EngineError as error:
             raise EngineError(error.status, f"Docker refused the stack: {spec.name}: {error}") from error
 
     def restore(self, spec: ServiceSpec) -> None:
         before_route_change(self.who, spec.name, spec)
-        restore_service(self.who, spec)
+        with page_covering(self.who, spec):
+            restore_service(self.who, spec)
 
     def remove(self, name: str) -> None:
         """Removes the service `name`, after preparing the proxy for the loss of the service's routes."""

@@ -292,3 +292,10 @@ test("replicas on one node are a warning, which does not fail `status`", () => {
     /Warning: replicas share a node[^]*Restart them[^]*Nothing else is wrong/,
   );
 });
+
+test("a maintenance page is shown without its pass, and is no problem", () => {
+  const report = buildReport(CLUSTER, found({ maintenancePages: ["shop"], pagePass: "the-pass" }), NOW);
+  expect(report).toMatchObject({ healthy: true, maintenancePages: ["shop"] });
+  expect(JSON.stringify(report)).not.toContain("the-pass");
+  expect(formatReport(report, NOW)).toMatch(/page of shop is on.*page off shop`\.\n\nNothing else is wrong/);
+});

@@ -39,7 +39,7 @@ const site = (web: object, services: object = {}, jobs?: object) => ({
 const published = (port: number) => ({ ports: [{ target: 80, published: port, mode: "host" }] });
 
 /** Runs the checks of several minutes without waiting for them, and follows what the receiver hears. */
-class Receiver {
+export class Receiver {
   public constructor(
     public readonly world: World,
     public readonly pings: Ping[],

@@ -20,6 +20,7 @@ import { managers, workers } from "../cluster/configs";
 import { casesOf, casesWithTraffic } from "./cases";
 import { certificateCases, ON_WORKER } from "./certificates";
 import { changesFlags } from "./flags";
+import { pageWithoutDatabase } from "./maintenance-page";
 import { editsRecords, OTHER, recordsWith } from "./records";
 
 const SLOW_SECONDS = 90;
@@ -184,6 +185,10 @@ async function serves(world: World, config: Config, env: Env, site: Site, log: s
   for (const line of [`X-Forwarded-For: ${client}`, `X-Real-Ip: ${client}`, "X-Forwarded-Proto: https"])
     assert.ok(headers.includes(line), headers.join("\n"));
   assert.doesNotMatch(headers.join(), /192\.0\.2\.1/);
+
+  await sideBySide(world, {
+    "maintenance-needs-database": () => pageWithoutDatabase({ world, config, env, shop }),
+  });
 
   const [uploaded, late] = await Promise.all([
     upload(shop, SLOW_SECONDS),
