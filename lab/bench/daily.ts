@@ -8,6 +8,7 @@ import { pageOf } from "../../tests/e2e/clients/https";
 import { type Example, withFirstExample } from "../../tests/e2e/fixtures/first-example";
 import { say, withWorlds } from "../../tests/e2e/runner/make-world";
 import { timed } from "./application/site";
+import { LATENCY_MS, withLatency } from "./releases/latency";
 import { markdownTable, median, spread } from "./table";
 
 const UP = "pulumi up --yes";
@@ -26,6 +27,8 @@ interface Case {
   readonly rounds: number;
   readonly command: string;
   readonly baseline: string;
+  /** Whether the case is measured again with latency. */
+  readonly alsoWithLatency?: boolean;
   /** Runs before the command, and is not timed. */
   readonly edit?: (round: number) => Promise<unknown>;
   /** Checks that the command has deployed the edit. */
@@ -39,7 +42,13 @@ function measureCases(lab: string, casesOf: (example: Example) => Promise<Case[]
   return withWorlds(lab, 1, {}, async ([world = assert.fail()]) => {
     const rows: string[][] = [];
     await withFirstExample(world, {}, async example => {
-      for (const measured of await casesOf(example)) rows.push(await measure(example, measured));
+      for (const measured of await casesOf(example)) {
+        rows.push(await measure(example, measured));
+        if (!measured.alsoWithLatency) continue;
+        await withLatency(world.lab, [example.site.address], async () => {
+          rows.push(await measure(example, { ...measured, title: `${measured.title}, ${LATENCY_MS} ms` }));
+        });
+      }
     }).finally(() => world.tidy());
     return markdownTable(["command", "time, s", "baseline, s", "ratio"], rows);
   });
@@ -90,6 +99,13 @@ async function commandCases(example: Example): Promise<Case[]> {
       rounds: 7,
       command: `${NO_LAB_CA} digitalocean-swarm exec web true`,
       baseline: `${OUTPUTS} && ${ssh(`${IN_WEB} true`)}`,
+    },
+    {
+      title: "`run`",
+      rounds: 7,
+      command: `${NO_LAB_CA} digitalocean-swarm run web true`,
+      baseline: `${NO_LAB_CA} digitalocean-swarm exec web true`,
+      alsoWithLatency: true,
     },
     {
       title: "`status`",

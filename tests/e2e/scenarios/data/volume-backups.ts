@@ -13,6 +13,7 @@ import { mounting, onNode } from "../../fixtures/workloads";
 import { say } from "../../runner/make-world";
 import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
+import { commandDuringBackups } from "../commands/run-command";
 import { managers, workers } from "../cluster/configs";
 import { BANK_NAMES, banksOn, transactionsIn } from "./banks";
 import { damagedBackup, rehearsalWithoutMemory, stoppedServices, wrapProgram } from "./volume-emergencies";
@@ -48,6 +49,7 @@ export const VOLUME_BACKUPS: readonly Scenario[] = [
         reboots: () => stoppedServices(newStack("stops")),
         memory: () => rehearsalWithoutMemory(newStack("memory")),
         damage: () => damagedBackup(newStack("damage"), storage),
+        run: () => commandDuringBackups(new DirectStack(world, newStack("run").name, "worker-0")),
         faults: async () => {
           const stack = new DirectStack(world, "shop");
           await restores(stack, storage);

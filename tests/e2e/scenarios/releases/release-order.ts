@@ -1,8 +1,13 @@
 import * as assert from "node:assert/strict";
 
-import { type DirectStack, onThreeNodes, sideBySide } from "../../clients/direct-stack";
+import { type DirectStack, onManager, onThreeNodes, onWorker, sideBySide } from "../../clients/direct-stack";
 import { sleeper } from "../../fixtures/workloads";
 import type { Scenario } from "../../runner/scenario";
+import {
+  commandsEndWithConnections,
+  commandsOfAllKinds,
+  commandThroughReleases,
+} from "../commands/run-command";
 
 const FOREVER = "exec sleep 100000";
 const volumes = { log: null };
@@ -23,6 +28,8 @@ export const RELEASE_ORDER: Scenario = onThreeNodes(
       "scaled-by-hand": keepsScale,
       "quick-migration": runsQuickMigrationOnce,
       "late-failure": waitsForMonitor,
+      ...onManager({ run: commandThroughReleases, "run-kinds": commandsOfAllKinds }),
+      ...onWorker({ run: commandThroughReleases, "run-ends": commandsEndWithConnections }),
     }),
 );
 
