@@ -1,10 +1,9 @@
 """The manager's part of `run SERVICE COMMAND`: provides a container until the CLI is done, or is gone."""
 
 import signal
-import sys
 import time
 from collections.abc import Mapping
-from typing import Optional
+from typing import NoReturn, Optional
 
 from cli.dialog import COMMAND, SILENCE_SECONDS, Refusal, begin_changes, read_line, reply
 from client.inspect import inspect_nodes, local_node_id, tasks_of_services
@@ -18,7 +17,7 @@ from model.spec import ServiceSpec, TaskTemplate
 from model.swarm import Node, Swarm
 from release.attempt import is_rejected
 from shared.engine import ask
-from shared.progress import retry
+from shared.progress import fail, retry
 
 # The node may have to pull the image.
 START_SECONDS = 600
@@ -55,13 +54,18 @@ def run_command(name: str, force: bool = False) -> None:
     login = auth_header(template.image, read_logins(COMMAND, service.spec.stack))
     begin_changes()
     for signal_number in (signal.SIGTERM, signal.SIGHUP):
-        signal.signal(signal_number, lambda *_: sys.exit("the manager has stopped the command's script"))
+        signal.signal(signal_number, stop)
     try:
         provide_container(spec, login, node, template)
     except NoShell:
         if not (second_spec := with_shell_of_host(spec, node)):
             raise
         provide_container(second_spec, login, node, template)
+
+
+def stop(*_: object) -> NoReturn:
+    """Handles a signal so that the container is still removed."""
+    fail(COMMAND, "the manager has stopped its part of `run`, as it does before a reboot; try again later")
 
 
 def provide_container(spec: ServiceSpec, login: Mapping[str, str], node: Node, live: TaskTemplate) -> None:

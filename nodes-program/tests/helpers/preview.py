@@ -15,6 +15,7 @@ def preview_on(cluster, asked, monkeypatch, capsys, *arguments):
     """Runs preview-stack.py for a request, and returns its messages."""
     monkeypatch.setattr("data.inventory.take_inventory", Mock())
     monkeypatch.setattr("deploy.inspect.swarm.inspect_for_plan", lambda *_: cluster.swarm)
+    monkeypatch.setattr("deploy.inspect.swarm.specs_of_runs", lambda _: [])
     monkeypatch.setattr("release.history.read_releases", lambda *_: [])
     monkeypatch.setattr("release.attempt.AttemptStore", lambda *_: Mock(read=Attempt))
     monkeypatch.setattr("client.inspect.local_node_id", lambda: "n0")
