@@ -6,6 +6,7 @@ import * as assert from "node:assert/strict";
 
 import { pageOf } from "../../tests/e2e/clients/https";
 import { type Example, withFirstExample } from "../../tests/e2e/fixtures/first-example";
+import { visit } from "../../tests/e2e/fixtures/ingress-app/app";
 import { say, withWorlds } from "../../tests/e2e/runner/make-world";
 import { timed } from "./application/site";
 import { LATENCY_MS, withLatency } from "./releases/latency";
@@ -105,6 +106,17 @@ async function commandCases(example: Example): Promise<Case[]> {
       rounds: 7,
       command: `${NO_LAB_CA} digitalocean-swarm run web true`,
       baseline: `${NO_LAB_CA} digitalocean-swarm exec web true`,
+      alsoWithLatency: true,
+    },
+    {
+      title: "`maintenance-page on`",
+      rounds: 7,
+      command: `${NO_LAB_CA} digitalocean-swarm maintenance-page on`,
+      baseline: `${OUTPUTS} && ${ssh("docker service ls")}`,
+      check: async () => {
+        assert.match(await visit(example.site), /^503 .*Down for maintenance/);
+        await example.swarm("maintenance-page off");
+      },
       alsoWithLatency: true,
     },
     {

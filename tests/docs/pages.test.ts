@@ -103,7 +103,7 @@ test.each(COMMANDS)(
       expect(Object.keys(scripts)).toContain(script);
       const file = /\S+\.ts\b/.exec(scripts[script as keyof typeof scripts])?.[0];
       // The words after another `--`, or after `ssh NODE`, are for another program.
-      const own = args.replace(/ -- .*|(?<=^ssh|^exec) .*/, "").match(/^\w+|--[a-z][\w-]*/g) ?? [];
+      const own = args.replace(/ -- .*|(?<=^ssh|^exec) .*/, "").match(/^\w[\w-]*|--[a-z][\w-]*/g) ?? [];
       const files = [
         file ?? "",
         ...(script === "swarm"

@@ -70,9 +70,7 @@ def turn_on(who: str, stack: str) -> None:
             return
         spec = wanted_spec(stack, routed_services(), ServiceSpec({}))
         if spec is None:
-            raise EngineError(
-                NOT_FOUND, "a service of the ingress is missing. `digitalocean-swarm status` has the fix"
-            )
+            raise EngineError(NOT_FOUND, "the ingress lacks a service: see `digitalocean-swarm status`")
         ask("POST", "/services/create", spec.body)
 
     create_or_update(who, create)

@@ -12,7 +12,6 @@ import { failuresDuring, pageOf, type Site } from "../../clients/https";
 import { blockOf, PASSPHRASE, type Reader, runnableIn } from "../../clients/reader";
 import { FIRST_PASSWORD } from "../../fixtures/first-example";
 import { visit } from "../../fixtures/ingress-app/app";
-import { loadImage } from "../../fixtures/public-images/images";
 import { addToCompose, type Tutorial } from "../../fixtures/tutorial";
 import type { World } from "../../runner/world";
 
@@ -88,6 +87,7 @@ export async function nextMajorVersion({ world, reader, site, swarm }: Tutorial)
   await addToCompose(reader, "services: { web: { deploy: { replicas: 0 } } }");
   if (original.includes("invoices")) await addToCompose(reader, "jobs: { invoices: { profiles: [later] } }");
   await reader.follow(PAGE, "Stop the writers, and dump");
+  assert.match(await visit(site), /^503 .*Down for maintenance/);
 
   await addToCompose(reader, upgraded);
   await reader.follow(PAGE, "Load the dump");
@@ -143,19 +143,6 @@ export async function redirectWww({ world, reader, site }: Tutorial): Promise<vo
     ]);
     assert.match(stdout, / 30[18][^]*^location: https:\/\/shop\.example\.org\/a\?b=c\s/im);
   });
-}
-
-export async function maintenancePage({ world, reader, site, swarm }: Tutorial): Promise<void> {
-  await loadImage(world, "caddy", "2", await nodesOf(world));
-  await reader.save("compose.maintenance.yaml", reader.adapted(blockOf(PAGE, "caddy respond")));
-  await reader.run("pulumi config set --path 'stacks.shop.overrides[0]' compose.maintenance.yaml");
-  await swarm("deploy --yes");
-  assert.equal(await visit(site, "/cart"), "503 We will be back soon.");
-  assert.match(await swarm("status"), /shop_web .*([1-9])\/\1/);
-
-  await reader.run("pulumi config rm --path stacks.shop.overrides");
-  await swarm("deploy --yes");
-  assert.match(await visit(site), /^200 /);
 }
 
 /** The log service is a TLS server on this machine. The recipe's warning about an unreachable log service is checked too. */
