@@ -6,9 +6,11 @@ config:
   digitalocean-swarm:region: fra1
   digitalocean-swarm:managers:
     count: 3
+    image: ubuntu-24-04-x64 # In the lab, this image has Docker already.
   digitalocean-swarm:workers:
     worker:
       count: 2
+      image: ubuntu-24-04-x64
       labels:
         tier: web
   digitalocean-swarm:firewall:

@@ -36,6 +36,7 @@ import { Network } from "./network/network";
 import type { OpenPortsOutput } from "./network/ports";
 import type { UserTags } from "./network/tags";
 import { vpcOf } from "./network/vpc";
+import { defaultImageOf } from "./nodes/default-image";
 import { type LoginKey, loginKey } from "./nodes/login-key";
 import type { NodeOutput, SwarmNode } from "./nodes/node";
 import { NodePool } from "./nodes/node-pool";
@@ -296,7 +297,8 @@ function createDroplets(context: ClusterContext, network: Network, key: LoginKey
   const [managers, ...workers] = Object.entries(settings.software).map(([pool, software]) => {
     const nodes = settings.nodes.filter(node => node.pool === pool);
     const tags = pulumi.all([sharedTags, settings.poolTags[pool] ?? []]).apply(lists => lists.flat());
-    return new NodePool(`${name}-${pool}`, { ...shared, nodes, software, tags }, child);
+    const defaultImage = gates.found.then(found => defaultImageOf(pool, settings, found));
+    return new NodePool(`${name}-${pool}`, { ...shared, nodes, defaultImage, software, tags }, child);
   }) as [NodePool, ...NodePool[]];
 
   const [firstManager] = managers.nodes as [SwarmNode];

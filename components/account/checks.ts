@@ -33,6 +33,8 @@ export interface AccountDroplet {
   readonly name: string;
   /** `new`, `active`, `off` or `archive`. Absent if the droplet is known only from Pulumi's state. */
   readonly status?: string;
+  /** The slug or the ID of the droplet's image. Absent like `status`. */
+  readonly image?: string;
   readonly vpcId: string;
   readonly tags: readonly string[];
   readonly volumeIds: readonly string[];

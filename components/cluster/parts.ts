@@ -55,7 +55,7 @@ export function sharedPoolArgs(
   { name, settings, gates }: ClusterContext,
   network: Network,
   key: LoginKey,
-): Omit<NodePoolArgs, "nodes" | "software" | "tags" | "firewall"> {
+): Omit<NodePoolArgs, "nodes" | "defaultImage" | "software" | "tags" | "firewall"> {
   return {
     cluster: name,
     region: settings.region,

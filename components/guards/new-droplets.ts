@@ -10,6 +10,7 @@ import {
 import type { ExistingCluster } from "../account/existing-cluster";
 import { UserError } from "../common/errors";
 import { known } from "../common/run";
+import { defaultImageOf } from "../nodes/default-image";
 import { lookUpNode, REPLACED_DROPLETS, type WantedNode } from "../nodes/node";
 import { volumeNames } from "../nodes/volumes";
 import type { Wanted } from "./wanted";
@@ -31,7 +32,7 @@ export async function checkNewDroplets(wanted: Wanted, existingCluster: Existing
   if (!existingCluster.last.isKnown) return;
 
   const droplets = (
-    await Promise.all(wanted.nodes.map(node => dropletToCreate(node, existingCluster)))
+    await Promise.all(wanted.nodes.map(node => dropletToCreate(node, wanted, existingCluster)))
   ).flat();
   if (droplets.length === 0) return;
 
@@ -61,7 +62,12 @@ export async function checkNewDroplets(wanted: Wanted, existingCluster: Existing
  * image or `revision` is assumed to replace the droplet. This is a precaution: a program cannot detect `pulumi up --replace`,
  * which deletes such a node's old droplet before it creates the new one.
  */
-async function dropletToCreate(node: WantedNode, { cluster, last }: ExistingCluster): Promise<NewDroplet[]> {
+async function dropletToCreate(
+  node: WantedNode,
+  wanted: Wanted,
+  found: ExistingCluster,
+): Promise<NewDroplet[]> {
+  const { cluster, last } = found;
   const savedDroplet = lookUpNode(last.droplets, cluster, node);
   // The `replace` command lists the IDs of the droplets to replace in this environment variable.
   const isReplacementRequested = process.env[REPLACED_DROPLETS]?.split(" ").includes(
@@ -69,7 +75,10 @@ async function dropletToCreate(node: WantedNode, { cluster, last }: ExistingClus
   );
   if (savedDroplet && !isReplacementRequested && !node.volumes) return [];
 
-  const [size, image] = await Promise.all([known(node.droplet.size), known(node.droplet.image)]);
+  const [size, image] = await Promise.all([
+    known(node.droplet.size),
+    known(node.droplet.image ?? defaultImageOf(node.pool, wanted, found)),
+  ]);
   const { revision = "" } = lookUpNode(last.savedNodes, cluster, node) ?? {};
   const keepsDroplet =
     savedDroplet &&

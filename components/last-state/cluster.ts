@@ -63,6 +63,8 @@ export interface LastCluster {
   /** The cluster's block volumes, including `existing` volumes that Pulumi only reads. */
   readonly volumes: ReadonlyMap<string, Partial<VolumeOutputs>>;
   readonly savedNodes: ReadonlyMap<string, SavedNode>;
+  /** The pools of all clusters of the stack. */
+  readonly pools: ReadonlyMap<string, Partial<PoolOutputs>>;
   /** The VPC that the cluster created, if any. */
   readonly managedVpc?: { readonly id?: string; readonly ipRange?: string };
   /** The ID of the VPC that the `vpc` argument selected or created. */
@@ -76,6 +78,12 @@ export interface LastCluster {
   /** The nodes in the cluster's outputs. */
   readonly nodes: readonly NodeOutputs[];
   readonly settings: RunningSettings;
+}
+
+interface PoolOutputs {
+  readonly hostKey: string;
+  /** The image of the nodes that have no `image`. LEGACY: absent up to 0.12.0. */
+  readonly defaultImage: string;
 }
 
 interface NodeOutputs {
@@ -143,6 +151,7 @@ export function clusterIn(state: LastState, name: string): LastCluster {
     allDroplets: state.byName("Droplet"),
     volumes,
     savedNodes: savedNodesOf(state, droplets, volumes),
+    pools: state.byName("NodePool"),
     managedVpc: state.byName<{ id: string; ipRange: string }>("Vpc").get(name),
     configuredVpc: network?.vpc?.id,
     control: {

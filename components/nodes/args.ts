@@ -2,8 +2,8 @@ import type * as pulumi from "@pulumi/pulumi";
 
 /** Size of a droplet if none is given. */
 export const DEFAULT_SIZE = "s-1vcpu-2gb";
-/** Image of a droplet if none is given. */
-export const DEFAULT_IMAGE = "ubuntu-24-04-x64";
+/** Image of a new pool's droplets if none is given. default-image.ts has the rule for existing pools. */
+export const DEFAULT_IMAGE = "debian-13-x64";
 
 /**
  * Whether a node accepts tasks: `active` accepts tasks, `pause` accepts no new tasks, and `drain` moves the node's
@@ -36,7 +36,8 @@ export interface NodeOptions {
   readonly size?: pulumi.Input<string>;
   /**
    * Slug of a Debian or Ubuntu image, or the ID of an image or snapshot: `195932981`. To apply a change to an existing
-   * node, run `digitalocean-swarm replace`. @default "ubuntu-24-04-x64"
+   * node, run `digitalocean-swarm replace`. Without this setting, a pool that already runs Ubuntu 24.04 keeps that
+   * image, also for new nodes. @default "debian-13-x64"
    * @change for new nodes
    */
   readonly image?: pulumi.Input<string>;

@@ -34,6 +34,8 @@ const IGNORED_PROPERTIES = [
 /** Arguments of {@link NodePool}. */
 export interface NodePoolArgs extends VolumeSite, AddressSearch {
   readonly nodes: readonly WantedNode[];
+  /** The image of the nodes that have no `image`. */
+  readonly defaultImage: Promise<string>;
   readonly found: Promise<ExistingCluster>;
   /** @default the region's default VPC */
   readonly vpcId?: pulumi.Input<string>;
@@ -123,7 +125,11 @@ export class NodePool extends pulumi.ComponentResource {
     };
 
     const sharedUserData = userDataWith([]);
-    const droplets = args.nodes.map(node => {
+    const droplets = args.nodes.map(wanted => {
+      const node = {
+        ...wanted,
+        droplet: { ...wanted.droplet, image: wanted.droplet.image ?? args.defaultImage },
+      };
       const disks = makeVolumes(node, args, child);
       const volumes = disks.map(({ volume }) => volume);
       const droplet = this.droplet(
@@ -170,6 +176,7 @@ export class NodePool extends pulumi.ComponentResource {
 
     this.registerOutputs({
       hostKey: this.hostKey,
+      defaultImage: args.defaultImage,
       notes: poolVolumes && (Object.fromEntries(savedNodes) as object),
     });
   }

@@ -99,7 +99,7 @@ export type Volumes = Readonly<Record<string, VolumeOptions>>;
 
 /** Arguments of a node that are passed to its droplet unchanged. */
 export type DropletSettings = Pick<NodeOptions, keyof typeof DROPLET> &
-  Required<Pick<NodeOptions, "size" | "image">> & { readonly publicNetworking?: false };
+  Required<Pick<NodeOptions, "size">> & { readonly publicNetworking?: false };
 
 /** A node of a cluster. Its settings are those of its pool, merged with the node's own overrides. */
 export interface WantedNode extends NodeSpec {
@@ -107,6 +107,8 @@ export interface WantedNode extends NodeSpec {
   readonly index: number;
   /** Settings that are passed to the node's droplet unchanged. An omitted boolean means false. */
   readonly droplet: DropletSettings;
+  /** Whether the node's `image` is set in `nodes`, and not for the whole pool. @default false */
+  readonly hasOwnImage?: boolean;
   /** The former name of the node's pool. @default none */
   readonly formerPool?: string;
   /** The node's block volumes by name. @default none */

@@ -3,7 +3,6 @@ import type * as pulumi from "@pulumi/pulumi";
 import { map, parseEnum, type Reader, type Report } from "../common/reader";
 import {
   Availability,
-  DEFAULT_IMAGE,
   DEFAULT_SIZE,
   type ManagerPoolOptions,
   type NodeOptions,
@@ -160,11 +159,11 @@ export function resolvePool(
       index,
       droplet: {
         size: DEFAULT_SIZE,
-        image: DEFAULT_IMAGE,
         ...poolSettings.droplet,
         ...droplet,
         ...(args.publicAddress === false ? { publicNetworking: false } : {}),
       },
+      ...(droplet?.image === undefined ? {} : { hasOwnImage: true }),
       ...(args.reservedIps ? { hasReservedIp: true } : {}),
       labels: mergeLabels(poolSettings.labels, labels),
       availability: availability ?? poolSettings.availability ?? "active",

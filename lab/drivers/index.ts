@@ -8,6 +8,7 @@ import type { Driver, StackConfig } from "./driver";
 import { RehearsalDriver } from "./rehearsal";
 
 export * from "./driver";
+export * from "./quick-image";
 
 /** Returns the kind of driver to use: `wanted` if given, otherwise `cli` if Pulumi is installed, otherwise `rehearsal`. */
 export async function chooseKind(wanted?: Driver["kind"]): Promise<Driver["kind"]> {

@@ -5,7 +5,7 @@ import * as path from "node:path";
 import execa from "execa";
 
 import type { NodeOutput } from "../../../components";
-import { labConfig, type UpResult } from "../../drivers";
+import { labConfig, type UpResult, QUICK_IMAGE } from "../../drivers";
 import { CliDriver } from "../../drivers/cli";
 import { withLab } from "../../with-lab";
 import { sshCommand } from "../readiness/hosts";
@@ -40,8 +40,8 @@ export function withSite(
     const cluster = new CliDriver(dir, "bench");
     const { outputs } = await cluster.up({
       ...(await labConfig(lab.endpoint)),
-      "digitalocean-swarm:managers": { count: 1 },
-      "digitalocean-swarm:workers": { worker: { count: 2 } },
+      "digitalocean-swarm:managers": { count: 1, image: QUICK_IMAGE },
+      "digitalocean-swarm:workers": { worker: { count: 2, image: QUICK_IMAGE } },
     });
     const nodes = [outputs.managers, outputs.workers].flat() as [NodeOutput, NodeOutput, NodeOutput];
     await writeFile(path.join(dir, "key"), String(outputs.sshPrivateKey), { mode: 0o600 });

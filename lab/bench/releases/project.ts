@@ -5,6 +5,7 @@ import * as path from "node:path";
 import execa from "execa";
 import { stringify } from "yaml";
 
+import { QUICK_IMAGE } from "../../drivers";
 import { ask } from "../../../tests/e2e/clients/account-api";
 import { pageOf, PROXY, type Site } from "../../../tests/e2e/clients/https";
 import type { Outside } from "../../../tests/e2e/fixtures/outside";
@@ -84,7 +85,9 @@ export class Project {
   /** Adds a worker to the cluster, and moves the application to the worker. */
   public async moveToWorker(): Promise<void> {
     this.hasWorker = true;
-    await this.run("pulumi config set --path workers.web.count 1");
+    await this.run(
+      `pulumi config set-all --path --plaintext workers.web.count=1 --plaintext workers.web.image=${QUICK_IMAGE}`,
+    );
     await this.commit();
     await this.updateCluster();
   }
@@ -111,7 +114,7 @@ export class Project {
       "digitalocean:apiEndpoint": this.world.lab.endpoint,
       "shop:name": this.name,
       "shop:region": "fra1",
-      "shop:managers": { count: 1, cloudInit: awaiting(...PROXY) },
+      "shop:managers": { count: 1, image: QUICK_IMAGE, cloudInit: awaiting(...PROXY) },
       "shop:firewall": { sshFrom: ["198.18.0.0/15"] },
       "shop:ingress": { domain: this.domain, loadBalancer: false, letsEncrypt: this.outside.letsEncrypt },
       "shop:stacks": { shop: { compose: "../compose.yaml", envFiles: [], build: { repository: "cluster" } } },

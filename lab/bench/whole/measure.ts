@@ -2,7 +2,7 @@
 import { rm } from "node:fs/promises";
 import * as path from "node:path";
 
-import { labConfig } from "../../drivers";
+import { labConfig, QUICK_IMAGE } from "../../drivers";
 import { CliDriver, CLUSTER } from "../../drivers/cli";
 import type { Lab } from "../../lab";
 import { withLab } from "../../with-lab";
@@ -56,8 +56,10 @@ async function measureLifeCycle(lab: Lab, nodes: number, scratch: string): Promi
   const config = {
     ...(await labConfig(lab.endpoint)),
     ...(nodes > LARGE_CLUSTER ? { "digitalocean:requestsPerSecond": "4" } : {}),
-    "digitalocean-swarm:managers": { count: MANAGERS },
-    "digitalocean-swarm:workers": { worker: { count: nodes - MANAGERS, labels: { tier: "web" } } },
+    "digitalocean-swarm:managers": { count: MANAGERS, image: QUICK_IMAGE },
+    "digitalocean-swarm:workers": {
+      worker: { count: nodes - MANAGERS, image: QUICK_IMAGE, labels: { tier: "web" } },
+    },
   };
   const dir = path.join(scratch, "whole");
   await rm(dir, { recursive: true, force: true });

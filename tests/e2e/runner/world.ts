@@ -10,6 +10,7 @@ import {
   type StackConfig,
   type UpOptions,
   type UpResult,
+  withQuickImage,
 } from "../../../lab/drivers";
 import { messageOf } from "../../../lab/engine/errors";
 import { waitFor } from "../../../lab/engine/wait";
@@ -97,9 +98,12 @@ export class World {
     return result;
   }
 
-  /** Returns the lab stack's configuration, with some of the program's keys replaced. */
+  /**
+   * Returns the lab stack's configuration, with some of the program's keys replaced. Pools get the lab's quick image;
+   * `image: undefined` leaves the choice to the program.
+   */
   public config(changes: Readonly<Record<string, unknown>> = {}): StackConfig {
-    return { ...this.base, ...inProject(changes) };
+    return withQuickImage({ ...this.base, ...inProject(changes) });
   }
 
   /** Runs `up` with some of the program's keys replaced. */

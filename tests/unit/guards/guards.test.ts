@@ -150,7 +150,7 @@ describe("new droplets", () => {
   test.each<[string, Partial<SwarmClusterArgs>, string]>([
     ["a new node", db({ count: 2 }), "db-1"],
     ["a revision of a node that leaves first", db({ revision: "r2" }), "db-0"],
-    ["its image, for a `--replace`", db({ image: "debian-13-x64" }), "db-0"],
+    ["its image, for a `--replace`", db({ image: "debian-12-x64" }), "db-0"],
   ])("%s is refused a size that is sold out", async (_, edited, node) => {
     const { refusal } = await guarded(edited, { ...after(await sharedCluster(db())), ...soldOut });
     expect(refusal?.split("\n").slice(1)).toEqual([
@@ -165,7 +165,7 @@ describe("new droplets", () => {
   });
 
   test.each<[object, Partial<SwarmClusterArgs>, string | undefined]>([
-    [{ getImage: fails("image not found: 404") }, {}, 'there is no image "ubuntu-24-04-x64"'],
+    [{ getImage: fails("image not found: 404") }, {}, 'there is no image "debian-13-x64"'],
     [{ getImage: () => ({ regions: ["nyc3"] }) }, {}, "is not in fra1"],
     [{ getImage: () => ({ regions: ["fra1"], minDiskSize: 80 }) }, {}, "needs a disk of 80 GB"],
     [{ getAccount: () => ({ status: "locked", statusMessage: "unpaid" }) }, {}, '"locked": unpaid'],

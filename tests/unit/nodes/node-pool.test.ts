@@ -171,7 +171,7 @@ describe("warnings", () => {
       { droplets: { "demo-web-1": { size: "s-1vcpu-2gb", image: "debian-12-x64" } } },
     );
     expect(world.warnings).toEqual([
-      "web-1 keeps size s-1vcpu-2gb, not s-4vcpu-8gb and image debian-12-x64, not ubuntu-24-04-x64: running nodes are not replaced by an edit. Run `digitalocean-swarm replace web-1` to replace the node and move its data",
+      "web-1 keeps size s-1vcpu-2gb, not s-4vcpu-8gb and image debian-12-x64, not debian-13-x64: running nodes are not replaced by an edit. Run `digitalocean-swarm replace web-1` to replace the node and move its data",
     ]);
   });
 

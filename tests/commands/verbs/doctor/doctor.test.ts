@@ -134,7 +134,7 @@ test("the configuration is read in the form of this package's program, and in th
     extras: {},
     name: "swarm",
     region: "nyc3",
-    images: ["ubuntu-24-04-x64"],
+    images: ["debian-13-x64"],
     sizes: ["s-2vcpu-4gb", "s-1vcpu-2gb", "c-2"],
     droplets: 5,
     sshFrom: ["192.0.2.0/24"],

@@ -7,6 +7,7 @@ import * as path from "node:path";
 import execa from "execa";
 import { parse, stringify } from "yaml";
 
+import { QUICK_IMAGE } from "../../../../lab/drivers";
 import { CliDriver, CLUSTER } from "../../../../lab/drivers/cli";
 import { install, pack, TYPESCRIPT } from "../../../package/consumer";
 import { type Measured, measured } from "../../clients/measured";
@@ -35,8 +36,8 @@ const shop = (web: object, more: object = {}) => ({
 });
 const VALID = {
   region: "fra1",
-  managers: { count: 1 },
-  workers: { worker: { count: 1 } },
+  managers: { count: 1, image: QUICK_IMAGE },
+  workers: { worker: { count: 1, image: QUICK_IMAGE } },
   firewall: { sshFrom: ["198.18.0.0/15"] },
   ...shop(sleeper()),
 };

@@ -2,6 +2,7 @@ import * as assert from "node:assert/strict";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
+import { QUICK_IMAGE } from "../../../../lab/drivers";
 import { forThisKernel } from "../../../../lab/engine/mesh";
 import { pack } from "../../../package/consumer";
 import { UserProject } from "../../clients/project";
@@ -15,7 +16,7 @@ import type { World } from "../../runner/world";
 const ROOT = path.resolve(__dirname, "../../../..");
 
 const IN_JAVASCRIPT = `const { SwarmCluster } = require("@pulumi/digitalocean-swarm");
-const args = { region: "fra1", managers: { count: 1 }, firewall: { sshFrom: ["198.18.0.0/15"] } };
+const args = { region: "fra1", managers: { count: 1, image: "${QUICK_IMAGE}" }, firewall: { sshFrom: ["198.18.0.0/15"] } };
 exports.clusterId = new SwarmCluster("swarm", args).clusterId;`;
 
 const hello = async () => forThisKernel(await readFile(`${ROOT}/examples/hello/compose.yaml`, "utf8"));

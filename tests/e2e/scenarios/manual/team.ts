@@ -7,6 +7,7 @@ import { stripVTControlCharacters } from "node:util";
 import execa from "execa";
 import { stringify } from "yaml";
 
+import { QUICK_IMAGE } from "../../../../lab/drivers";
 import { quote } from "../../../../components/common/quote";
 import { commitAll, gitIn } from "../../../checkout";
 import { save } from "../../../unit/helpers/compose/folder";
@@ -142,8 +143,8 @@ async function createProject(world: World, ann: Checkout, hasWorker: boolean): P
   const options = { typescript: false, nodeargs: cli().slice(0, -1).join(" ") };
   const config = {
     "shop:region": "fra1",
-    "shop:managers": { count: 1, availability: hasWorker ? "drain" : "active" },
-    "shop:workers": hasWorker ? workers(1) : {},
+    "shop:managers": { count: 1, image: QUICK_IMAGE, availability: hasWorker ? "drain" : "active" },
+    "shop:workers": hasWorker ? workers(1, { image: QUICK_IMAGE }) : {},
     "shop:firewall": { sshFrom: [await ownAddress(world)], publish: ["80/tcp"] },
     "shop:stacks": {
       shop: { compose: "../compose.yaml", build: { repository: "cluster" } },
@@ -217,6 +218,7 @@ async function staleCluster(ann: Checkout, bob: Checkout): Promise<void> {
 
   await bob.run("git pull --quiet");
   await ann.run("pulumi config set --path workers.web.count 1");
+  await ann.run(`pulumi config set --path workers.web.image ${QUICK_IMAGE}`);
   commitAll(ann.dir, "Add a worker");
   await ann.run("pulumi up --yes --skip-preview");
   const lacksWorker = /warning: this checkout lacks the live commit \w+ \("Add a worker"/;

@@ -6,6 +6,7 @@ import * as path from "node:path";
 import execa from "execa";
 import { parse, stringify } from "yaml";
 
+import { QUICK_IMAGE } from "../../../../lab/drivers";
 import { messageOf } from "../../../../lab/engine/errors";
 import { pack } from "../../../package/consumer";
 import { ask, limitDroplets } from "../../clients/account-api";
@@ -119,7 +120,7 @@ class Team {
     const registry = { server: outside.server, username: "you", password: "other" };
     const settings = {
       region: "fra1",
-      managers: { count: 1 },
+      managers: { count: 1, image: QUICK_IMAGE },
       firewall: { sshFrom: [await ownAddress(world)], publish: ["80/tcp"] },
       cloudInit: `#!/bin/sh\n${outside.trust}`,
       stacks: {

@@ -3,7 +3,7 @@ import * as assert from "node:assert/strict";
 
 import execa from "execa";
 
-import { DEFAULT_IMAGE } from "../../../../../components/nodes/args";
+import { QUICK_IMAGE } from "../../../../../lab/drivers";
 import { CliDriver } from "../../../../../lab/drivers/cli";
 import { ask, askToAct } from "../../../clients/account-api";
 import { command, startCommand } from "../../../clients/commands";
@@ -67,7 +67,7 @@ const EDITS = casesOf({
       const droplet = {
         region: "fra1",
         size: "s-1vcpu-1gb",
-        image: DEFAULT_IMAGE,
+        image: QUICK_IMAGE,
         tags: [world.output("tag")],
       };
       await ask(world, "POST", "droplets", { ...droplet, name: world.node("manager-0").hostname });
