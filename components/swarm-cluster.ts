@@ -297,7 +297,8 @@ function createDroplets(context: ClusterContext, network: Network, key: LoginKey
   const [managers, ...workers] = Object.entries(settings.software).map(([pool, software]) => {
     const nodes = settings.nodes.filter(node => node.pool === pool);
     const tags = pulumi.all([sharedTags, settings.poolTags[pool] ?? []]).apply(lists => lists.flat());
-    const defaultImage = gates.found.then(found => defaultImageOf(pool, settings, found));
+    const formerName = settings.args.workers?.[pool]?.formerName;
+    const defaultImage = gates.found.then(found => defaultImageOf({ name: pool, formerName, nodes }, found));
     return new NodePool(`${name}-${pool}`, { ...shared, nodes, defaultImage, software, tags }, child);
   }) as [NodePool, ...NodePool[]];
 

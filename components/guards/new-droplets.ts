@@ -75,9 +75,11 @@ async function dropletToCreate(
   );
   if (savedDroplet && !isReplacementRequested && !node.volumes) return [];
 
+  const nodes = wanted.nodes.filter(other => other.pool === node.pool);
+  const pool = { name: node.pool, formerName: node.formerPool, nodes };
   const [size, image] = await Promise.all([
     known(node.droplet.size),
-    known(node.droplet.image ?? defaultImageOf(node.pool, wanted, found)),
+    known(node.droplet.image ?? defaultImageOf(pool, found)),
   ]);
   const { revision = "" } = lookUpNode(last.savedNodes, cluster, node) ?? {};
   const keepsDroplet =

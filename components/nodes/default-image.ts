@@ -1,30 +1,24 @@
 /** Chooses the image of the nodes that have no `image`. */
 import type { ExistingCluster } from "../account/existing-cluster";
-import { DEFAULT_IMAGE, type WorkerPoolOptions } from "./args";
+import { DEFAULT_IMAGE } from "./args";
 import type { WantedNode } from "./node";
 
 /** LEGACY: the default image up to 0.12.0, whose pools have no output `defaultImage`. */
 const FORMER_DEFAULT_IMAGE = "ubuntu-24-04-x64";
 
-interface Pools {
-  readonly workers?: Readonly<Record<string, WorkerPoolOptions>>;
+interface Pool {
+  readonly name: string;
+  readonly formerName?: string;
+  readonly nodes: readonly WantedNode[];
 }
 
 /**
  * Returns the image for a pool's nodes that have no `image`. A pool keeps the default that it runs, so that it never
  * mixes two systems unasked. Its droplets decide before its stored default, because the pool may have had an `image`.
  */
-export function defaultImageOf(
-  pool: string,
-  { args, nodes }: { readonly args: Pools; readonly nodes: readonly WantedNode[] },
-  found: ExistingCluster,
-): string {
-  const names = [pool, args.workers?.[pool]?.formerName ?? []].flat().map(name => `${found.cluster}-${name}`);
-  const running = runningImages(
-    names,
-    nodes.filter(node => node.pool === pool),
-    found,
-  );
+export function defaultImageOf({ name: pool, formerName, nodes }: Pool, found: ExistingCluster): string {
+  const names = [pool, formerName ?? []].flat().map(name => `${found.cluster}-${name}`);
+  const running = runningImages(names, nodes, found);
   const [image, otherImage] = [DEFAULT_IMAGE, FORMER_DEFAULT_IMAGE].filter(slug => running.includes(slug));
   if (image && !otherImage) return image;
 

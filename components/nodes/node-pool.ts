@@ -212,7 +212,7 @@ export class NodePool extends pulumi.ComponentResource {
    * all data is flushed to the volumes.
    */
   private droplet(
-    node: WantedNode,
+    node: WantedNode & { readonly droplet: { readonly image: pulumi.Input<string> } },
     args: NodePoolArgs,
     data: pulumi.Output<string>,
     disks: readonly Disk[],
