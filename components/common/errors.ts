@@ -19,6 +19,10 @@ export class UserError extends pulumi.RunError {
     // and Pulumi would prefix the message with the name of each resource.
     Object.defineProperty(this, "message", { get: () => message, set: () => undefined });
 
+    // Pulumi attaches the rejected promise to an error. Node.js's test runner cannot copy a promise from a test's process,
+    // and would then report an empty message.
+    Object.defineProperty(this, "promise", { set: () => undefined });
+
     // For an error thrown after the program's main function has returned, Pulumi prints `stack` instead of `message`.
     // Overwrite `stack`, so that the user sees no stack trace then either.
     this.stack = message;

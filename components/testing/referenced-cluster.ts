@@ -1,10 +1,10 @@
 import { joinTokens, nodeIdOf } from "./scripts";
-import { digitsOf, type Values } from "./values";
+import { digitsOf, publicKeyOf, uuidOf, type Values } from "./values";
 
 /** Returns the state of a StackReference to a Pulumi stack that exports a cluster of one manager and one worker. */
 export function referencedCluster(name: string): Values {
   const tokens = joinTokens(name);
-  const sshHostKey = "ssh-ed25519 PUBLIC-host-key";
+  const sshHostKey = publicKeyOf(name);
   const nodeOf = (role: string, number: number): Values => ({
     name: `${role}-0`,
     role,
@@ -34,9 +34,9 @@ export function referencedCluster(name: string): Values {
     sshHostKey,
     tag: "swarm-tag",
     tags: {},
-    firewallId: "swarm-firewall-id",
+    firewallId: uuidOf(`firewall ${name}`),
     openPorts: { toAll: ["1-65535/tcp", "1-65535/udp"], toSome: [] },
-    vpcId: "swarm-vpc-id",
+    vpcId: uuidOf(`VPC ${name}`),
     vpcRange: "10.118.0.0/20",
   };
   return { outputs, secretOutputNames: Object.keys(secrets) };

@@ -3,6 +3,7 @@ import * as path from "node:path";
 
 import { readCluster } from "../../../commands/pulumi/cluster";
 import { type ClusterOutputs, SwarmCluster } from "../../../components";
+import { publicKeyOf } from "../../../components/testing/values";
 import { CLUSTER } from "../helpers/cluster";
 import { consume } from "../helpers/consume-stack";
 import { FIRST_TOKENS, nodeIdOf, quiet, startRecording } from "../helpers/mocks";
@@ -49,7 +50,7 @@ describe("stack outputs", () => {
       nodeId: nodeIdOf(`10.110.0.${last}`),
       publicAddress: `203.0.113.${last}`,
       privateAddress: `10.110.0.${last}`,
-      sshHostKey: `ssh-ed25519 PUBLIC-swarm-${pool}-host-key`,
+      sshHostKey: publicKeyOf(`swarm-${pool}-host-key`),
     });
     expect(values).toEqual({
       clusterId: "cluster0000000000000000000",
@@ -61,7 +62,7 @@ describe("stack outputs", () => {
       sshUser: "root",
       sshPort: 22,
       sshPrivateKey: "PRIVATE-swarm-ssh\n",
-      sshHostKey: "ssh-ed25519 PUBLIC-swarm-manager-host-key",
+      sshHostKey: publicKeyOf("swarm-manager-host-key"),
       dockerHost: "ssh://root@198.51.100.1",
       tag: "swarm-tag",
       tags: {},

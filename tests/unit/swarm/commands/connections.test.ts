@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 
+import { publicKeyOf } from "../../../../components/testing/values";
 import { isToBeRepeated } from "../../../../components/ssh/redial";
 import { resultIn } from "../../../../components/swarm/commands/result";
 import { makeCluster } from "../../helpers/cluster";
@@ -49,7 +50,7 @@ describe("connections", () => {
         port: 22,
         user: "root",
         privateKey: "PRIVATE-demo-ssh\n",
-        hostKey: `ssh-ed25519 PUBLIC-demo-${pool}-host-key\n`,
+        hostKey: `${publicKeyOf(`demo-${pool}-host-key`)}\n`,
         perDialTimeout: 5,
         // `timeouts.ssh` does not change a Command that runs only on a change.
         dialErrorLimit: one.inputs.update === undefined ? 24 : 50,
