@@ -9,6 +9,10 @@ import type { LastSwarm } from "../last-state/swarm";
 import type { SwarmNode } from "../nodes/node";
 import type { Wanted } from "./wanted";
 
+/** In the wrong account, a recovery would abandon a working swarm. */
+const CHECK_ACCOUNT =
+  "The program may have searched the wrong DigitalOcean account. First check the API token, and that you have not forgotten the cluster's `provider`, or `registerInvokeTransform` if a transform sets the provider";
+
 /**
  * Warns of managers that are deleted or powered off.
  *
@@ -43,12 +47,17 @@ export function checkManagers(
   // While a manager is being replaced, only its newest droplet, which is listed first, counts for the quorum.
   const voters = managers.filter((node, i) => managers.findIndex(({ name }) => name === node.name) === i);
   const lines = outagesOf(requiredManagers, voters).map(({ what, todo }) => `${what}. ${todo}`);
-  if (lines.length > 0 && !managers.some(({ droplet }) => droplet && droplet.status !== "off"))
-    throw new UserError(
-      ["no manager of the swarm is running, so nothing was changed", ...lines].join("\n  - "),
-    );
+  if (lines.length > 0 && !managers.some(({ droplet }) => droplet && droplet.status !== "off")) {
+    const heading = `no manager of the swarm is running, so nothing was changed${accountAdvice(existingCluster)}`;
+    throw new UserError([heading, ...lines].join("\n  - "));
+  }
 
   for (const line of lines) void log.warn(line);
+}
+
+/** Returns sentences to append to an error, unless one of the cluster's droplets proves that the account is right. */
+function accountAdvice(existingCluster: ExistingCluster): string {
+  return existingCluster.droplets().length === 0 ? `. ${CHECK_ACCOUNT}` : "";
 }
 
 /**
@@ -68,7 +77,7 @@ export function requireRunning(
     if (!isExistingDroplet || last.generations.includes(generation)) return id;
     if (existingCluster.isGone(id))
       throw new UserError(
-        `the droplet of ${node.name} was deleted, but is still in Pulumi's state. Run \`pulumi up --refresh\``,
+        `the droplet of ${node.name} was deleted, but is still in Pulumi's state. Run \`pulumi up --refresh\`${accountAdvice(existingCluster)}`,
       );
     if (existingCluster.droplet(id)?.status === "off")
       throw new UserError(

@@ -7,8 +7,14 @@ const RAISED = { swarm: { generation: 1 } };
 
 test.each([
   ["deleted", {}, /was deleted. No manager is left/],
+  [
+    "deleted",
+    {},
+    /^(?![^]*generation[^]*`provider`)[^]*`provider`.*`registerInvokeTransform`[^]*raise swarm\.generation/,
+  ],
   ["deleted", RAISED, /^$/],
   ["off", {}, /is powered off.* power-on 7010/],
+  ["off", {}, /^(?![^]*account)/],
   ["off", RAISED, /is powered off/],
   ["off", { ...RAISED, deleteData: ["demo-manager-0-0000000"] }, /^$/],
   ["active", RAISED, /^$/],
