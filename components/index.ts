@@ -32,7 +32,8 @@ export {
   type WorkerPoolOptions,
 } from "./nodes/args";
 export type { Role, NodeSpec } from "./nodes/node";
-export { outputsOf } from "./cluster/outputs";
+export type { ClusterChildren } from "./cluster/children";
+export { type ClusterNodeOutput, outputsOf } from "./cluster/outputs";
 export type { AccessOutput, BastionOutput } from "./ssh/access";
 export type {
   BastionAccess,

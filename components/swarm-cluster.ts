@@ -1,8 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { SwarmClusterArgs } from "./cluster/args";
+import { childrenOf, type ClusterChildren, registerChildren } from "./cluster/children";
 import { ClusterGates } from "./cluster/gates";
-import { outputsOf } from "./cluster/outputs";
+import { type ClusterNodeOutput, outputsOf } from "./cluster/outputs";
 import {
   assignWorkerAddresses,
   type ClusterContext,
@@ -38,7 +39,7 @@ import type { UserTags } from "./network/tags";
 import { vpcOf } from "./network/vpc";
 import { defaultImageOf } from "./nodes/default-image";
 import { type LoginKey, loginKey } from "./nodes/login-key";
-import type { NodeOutput, SwarmNode } from "./nodes/node";
+import type { SwarmNode } from "./nodes/node";
 import { NodePool } from "./nodes/node-pool";
 import { assignToProject } from "./nodes/project";
 import { type AccessOutput, type ClusterInfrastructure, registerCluster } from "./ssh/access";
@@ -53,9 +54,9 @@ export class SwarmCluster extends pulumi.ComponentResource {
   /** The swarm's own ID. */
   public readonly clusterId: pulumi.Output<string>;
   /** The manager nodes. The first entry is the manager that initialised the swarm, or its replacement. */
-  public readonly managers: pulumi.Output<NodeOutput[]>;
+  public readonly managers: pulumi.Output<ClusterNodeOutput[]>;
   /** The worker nodes, ordered by pool. */
-  public readonly workers: pulumi.Output<NodeOutput[]>;
+  public readonly workers: pulumi.Output<ClusterNodeOutput[]>;
   /**
    * Address of the control plane. Depending on the argument `controlEndpoint`, this is a reserved IP that always points
    * to the first manager, or the first manager's own address. The output resolves once the swarm responds at that
@@ -160,8 +161,9 @@ export class SwarmCluster extends pulumi.ComponentResource {
       .all([swarm.controlAddress, swarm.firstManager])
       .apply(([address]) => address);
     this.clusterId = swarm.clusterId;
-    this.managers = swarm.managers;
-    this.workers = swarm.workers;
+    // `hostOf` in nodes/addresses.ts gives each node its `dropletId`.
+    this.managers = swarm.managers as pulumi.Output<ClusterNodeOutput[]>;
+    this.workers = swarm.workers as pulumi.Output<ClusterNodeOutput[]>;
     this.controlEndpoint = orLast("controlEndpoint", controlEndpoint);
     this.workerToken = orLast("workerToken", swarm.workerToken);
     this.managerToken = orLast("managerToken", swarm.managerToken);
@@ -181,6 +183,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     this.vpcId = orLast("vpcId", vpc.id);
     this.vpcRange = orLast("vpcRange", vpc.range);
 
+    registerChildren(this, network, pools);
     this.registerForStacks(name, settings, pools, swarm, resources);
     this.registerOutputs({
       ...outputsOf(this),
@@ -188,6 +191,14 @@ export class SwarmCluster extends pulumi.ComponentResource {
       stateFormat: STATE_FORMAT,
       advice: this.clusterId.apply(() => adviceOf(this)),
     });
+  }
+
+  /**
+   * The cluster's firewall, tag and droplets. They are not outputs, so only the TypeScript or JavaScript program that
+   * creates the cluster has them.
+   */
+  public get resources(): ClusterChildren {
+    return childrenOf(this);
   }
 
   /**
@@ -238,6 +249,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
       privateKey: this.sshPrivateKey,
       ports: settings.swarm.ports,
       openPorts: this.openPorts,
+      nodes: pulumi.all([this.managers, this.workers]).apply(lists => lists.flat()),
       sshFrom: settings.network.firewall.sshFrom,
       infrastructure: infrastructureOf(this, settings, pools, swarm),
       generation: settings.swarm.generation,
@@ -292,20 +304,22 @@ function createDroplets(context: ClusterContext, network: Network, key: LoginKey
   const sharedTags = clusterTags(context, network);
   const shared = { ...sharedPoolArgs(context, network, key), firewall: network.firewall };
 
-  // The first entry is always the manager pool: `resolve` lists that pool first, and rejects a cluster without
-  // managers.
-  const [managers, ...workers] = Object.entries(settings.software).map(([pool, software]) => {
+  const pools = Object.entries(settings.software).map(([pool, software]) => {
     const nodes = settings.nodes.filter(node => node.pool === pool);
     const tags = pulumi.all([sharedTags, settings.poolTags[pool] ?? []]).apply(lists => lists.flat());
     const formerName = settings.args.workers?.[pool]?.formerName;
     const defaultImage = gates.found.then(found => defaultImageOf({ name: pool, formerName, nodes }, found));
-    return new NodePool(`${name}-${pool}`, { ...shared, nodes, defaultImage, software, tags }, child);
-  }) as [NodePool, ...NodePool[]];
+    const args = { ...shared, nodes, defaultImage, software, tags };
+    return [pool, new NodePool(`${name}-${pool}`, args, child)] as const;
+  });
 
+  // The first entry is always the manager pool: `resolve` lists that pool first, and rejects a cluster without
+  // managers.
+  const [managers, ...workers] = pools.map(([, pool]) => pool) as [NodePool, ...NodePool[]];
   const [firstManager] = managers.nodes as [SwarmNode];
   releaseVolumes(gates.preflight, managers);
   if (settings.project !== undefined) assignToProject(name, settings.project, [managers, ...workers], child);
-  return { managers, workers, firstManager };
+  return { managers, workers, byName: Object.fromEntries(pools), firstManager };
 }
 
 /** Forms a swarm from the droplets of all pools. */

@@ -96,7 +96,7 @@ class Page {
     const parents = this.linked(heritageOf(declaration));
     if (parents.length > 0) lines.push(`It extends ${parents.map(link).join(" and ")} with:`, "");
     const named = new Set(parents);
-    const isOutput = ts.isClassDeclaration(declaration) || /(Outputs?|Fault)$/.test(name);
+    const isOutput = ts.isClassDeclaration(declaration) || /(Outputs?|Children|Fault)$/.test(name);
     const members = membersOf(declaration).flatMap(node => {
       const property = this.checker.getSymbolAtLocation(node.name);
       return property ? [{ node, name: property.name, doc: this.docOf(property) }] : [];
@@ -176,7 +176,9 @@ class Page {
   }
 }
 
-type Member = (ts.PropertyDeclaration | ts.PropertySignature) & { readonly name: ts.PropertyName };
+type Member = (ts.PropertyDeclaration | ts.PropertySignature | ts.GetAccessorDeclaration) & {
+  readonly name: ts.PropertyName;
+};
 
 /** Returns the public properties of a class, or all properties that an interface itself has. */
 function membersOf(declaration: ts.Declaration): Member[] {
@@ -184,7 +186,7 @@ function membersOf(declaration: ts.Declaration): Member[] {
   const hidden = ts.ModifierFlags.Private | ts.ModifierFlags.Protected;
   return [...declaration.members].filter(
     (node): node is Member =>
-      (ts.isPropertySignature(node) || ts.isPropertyDeclaration(node)) &&
+      (ts.isPropertySignature(node) || ts.isPropertyDeclaration(node) || ts.isGetAccessor(node)) &&
       !(ts.getCombinedModifierFlags(node) & hidden),
   );
 }

@@ -1,3 +1,13 @@
+import type { NodeOutput as AnyNodeOutput } from "../nodes/node";
+
+// The interface's own name is its name in the plugin's schema, and so in the SDKs of other languages.
+/** A node of a cluster, whose host is always a droplet. */
+interface NodeOutput extends AnyNodeOutput {
+  /** The droplet's ID, as in `digitalocean.Droplet`. Where a resource takes a number, pass `Number(dropletId)`. */
+  readonly dropletId: string;
+}
+export type { NodeOutput as ClusterNodeOutput };
+
 /** Whether an output exists for every cluster, or only with certain settings. */
 export type Presence = "always" | "sometimes";
 
@@ -26,16 +36,18 @@ export const OUTPUTS = {
   vpcRange: "always",
 } as const satisfies Readonly<Record<string, Presence>>;
 
+type OutputName = keyof typeof OUTPUTS;
+
 /**
  * Returns a cluster's outputs as an object, ready to be exported from your Pulumi program. Outputs that are not set are
  * omitted.
  */
-export function outputsOf(
-  cluster: Readonly<Partial<Record<keyof typeof OUTPUTS, unknown>>>,
-): Readonly<Record<string, unknown>> {
-  const names = Object.keys(OUTPUTS) as (keyof typeof OUTPUTS)[];
+export function outputsOf<Cluster extends Readonly<Partial<Record<OutputName, unknown>>>>(
+  cluster: Cluster,
+): Pick<Cluster, keyof Cluster & OutputName> {
+  const names = Object.keys(OUTPUTS) as OutputName[];
   // Omit outputs that are `undefined`, because Pulumi would warn about them.
   return Object.fromEntries(
     names.filter(name => cluster[name] !== undefined).map(name => [name, cluster[name]]),
-  );
+  ) as Pick<Cluster, keyof Cluster & OutputName>;
 }

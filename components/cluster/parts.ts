@@ -32,6 +32,8 @@ export interface ClusterContext {
 export interface Pools {
   readonly managers: NodePool;
   readonly workers: readonly NodePool[];
+  /** All pools, including those without nodes. */
+  readonly byName: Readonly<Record<string, NodePool>>;
   readonly firstManager: SwarmNode;
 }
 

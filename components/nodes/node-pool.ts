@@ -70,6 +70,8 @@ export interface NodePoolArgs extends VolumeSite, AddressSearch {
 export class NodePool extends pulumi.ComponentResource {
   /** The pool's nodes, each with its droplet's name and addresses. */
   public readonly nodes: readonly SwarmNode[];
+  /** The nodes' droplets, in the order of `nodes`. */
+  public readonly droplets: readonly digitalocean.Droplet[];
   /** The volumes of all nodes. */
   public readonly volumes: readonly digitalocean.Volume[];
   /** The nodes' reserved IPs. The caller assigns them to the droplets later. */
@@ -157,6 +159,7 @@ export class NodePool extends pulumi.ComponentResource {
     this.nodes = droplets.map(({ node, droplet, host, disks, address }) =>
       withAddress(this.swarmNodeOf(node, droplet, host, disks), address),
     );
+    this.droplets = droplets.map(({ droplet }) => droplet);
     this.volumes = droplets.flatMap(({ volumes }) => volumes);
     this.addresses = droplets.flatMap(({ address }) => address ?? []);
 

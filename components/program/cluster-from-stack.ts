@@ -14,7 +14,7 @@ import type { SwarmCluster } from "../swarm-cluster";
  */
 export interface ClusterOutputs extends Omit<
   SwarmCluster,
-  keyof pulumi.ComponentResource | "dockerApi" | "sshProxy" | "tags" | "unlockKey"
+  keyof pulumi.ComponentResource | "dockerApi" | "resources" | "sshProxy" | "tags" | "unlockKey"
 > {
   /** The tags that the cluster has created, by name. `undefined` unless the stack exports this output. */
   readonly tags: pulumi.Output<Record<string, string> | undefined>;

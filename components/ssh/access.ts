@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { isPlugin, known, oncePerRun } from "../common/run";
 import type { LastLogin } from "../last-state/commands";
+import type { AddressedNode } from "../network/host-ports";
 import type { OpenPortsOutput, SwarmPorts } from "../network/ports";
 
 /**
@@ -65,6 +66,8 @@ export interface ProgramCluster {
   readonly privateKey: pulumi.Output<string>;
   readonly ports: SwarmPorts;
   readonly openPorts: pulumi.Output<OpenPortsOutput>;
+  /** All nodes, starting with the first manager. */
+  readonly nodes: pulumi.Output<readonly AddressedNode[]>;
   /** The value of `firewall.sshFrom`. */
   readonly sshFrom: pulumi.Input<readonly string[]>;
   readonly infrastructure: ClusterInfrastructure;

@@ -64,6 +64,12 @@ test("the outputs are those of the stack, and none of the component's internals"
   );
 });
 
+test("a node's type keeps its name, and always has a droplet's ID", () => {
+  expect(schema.types["digitalocean-swarm:index:NodeOutput"]).toMatchObject({
+    required: expect.arrayContaining(["dropletId", "hostname", "nodeId"]) as string[],
+  });
+});
+
 test("arguments with a fixed set of values are enumerations", () => {
   const enums = Object.entries(schema.types).filter(([, type]) => type.enum);
   expect(

@@ -96,7 +96,7 @@ function probeTcp(host: string, port: number): Promise<boolean> {
  * Lists the ports that services publish with a fixed number, each with the nodes on which it should accept
  * connections.
  */
-function publishedPorts(swarm: SwarmView, cluster: Cluster): Published[] {
+export function publishedPorts(swarm: SwarmView, cluster: Cluster): Published[] {
   const readyNodes = cluster.nodes.filter(({ nodeId }) =>
     swarm.nodes.some(({ ID, Status }) => ID === nodeId && Status.State === "ready"),
   );

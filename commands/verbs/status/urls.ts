@@ -1,13 +1,20 @@
 /** Sends a test request from this machine to each URL that a stack publishes. */
+import { checkHostPort } from "../../../components/network/host-ports";
 import { ADDRESS_LABEL, INGRESS_LABEL } from "../../../components/network/ingress";
 import { hasUrl, urlAt } from "../../../components/network/ports";
-import { checkPort, checkUrl, unreported, type UrlStatus } from "../../../components/network/url-check";
+import {
+  checkPort,
+  checkUrl,
+  type PortRoute,
+  unreported,
+  type UrlStatus,
+} from "../../../components/network/url-check";
 import { eachOf } from "../../common/process";
 import { table } from "../../common/table";
 import { span } from "../../inspect/facts";
 import type { AssetProblem, SwarmView } from "../../inspect/swarm";
 import type { Cluster } from "../../pulumi/cluster";
-import type { ReachabilityProblem } from "./ports";
+import { publishedPorts, type ReachabilityProblem } from "./ports";
 
 const AT_A_TIME = 20;
 /** Enough to notice that half of all requests fail. */
@@ -17,10 +24,9 @@ const REQUESTS = 10;
  * Requests each URL of the ingress and each public HTTP port from this machine, and returns the results. Adds
  * the problems that the manager has found with each page's scripts and styles.
  */
-export async function checkUrls(
-  { openPorts, controlEndpoint }: Cluster,
-  { services, routes, ports = [], releases = [], assets = [] }: SwarmView,
-): Promise<UrlStatus[]> {
+export async function checkUrls(cluster: Cluster, swarm: SwarmView): Promise<UrlStatus[]> {
+  const { openPorts, controlEndpoint } = cluster;
+  const { services, routes, ports = [], releases = [], assets = [] } = swarm;
   const address = services.map(({ Spec }) => Spec.Labels?.[ADDRESS_LABEL]).find(Boolean);
   const form = services.map(({ Spec }) => Spec.Labels?.[INGRESS_LABEL]).find(Boolean);
   const hasBalancer = form === undefined ? undefined : form !== "direct";
@@ -30,7 +36,7 @@ export async function checkUrls(
   const publicPorts = ports.filter(({ port }) => openPorts && hasUrl(port, openPorts));
   const portResults = await eachOf(publicPorts, AT_A_TIME, async route => {
     const needsPage = pages.get(urlAt(controlEndpoint, route.port));
-    const result = await checkPort({ ...route, needsPage }, controlEndpoint, REQUESTS);
+    const result = await requestPort({ ...route, needsPage }, cluster, swarm);
     // Keep the result only if the port has responded to HTTP or is meant to. ports.ts reports closed ports.
     return result && (result.status ?? route.isHttp) ? [result] : [];
   });
@@ -41,6 +47,19 @@ export async function checkUrls(
     )),
     ...portResults.flat(),
   ].map(page => withAssetProblem(page, assets));
+}
+
+/** Requests a published port at the control endpoint, or a port with `mode: host` on a node that runs a task. */
+function requestPort(route: PortRoute, cluster: Cluster, swarm: SwarmView): Promise<UrlStatus | undefined> {
+  const { controlEndpoint } = cluster;
+  const published = publishedPorts(swarm, cluster).find(
+    ({ service, number, protocol }) =>
+      service.Spec.Name === route.service && number === route.port && protocol === "tcp",
+  );
+  if (!published?.isHostMode) return checkPort(route, controlEndpoint, REQUESTS);
+
+  const site = { controlEndpoint, firstManager: cluster.nodes[0]?.name, nodes: published.nodes };
+  return checkHostPort(route, site, REQUESTS);
 }
 
 /** Adds what the manager has found about a page's scripts and styles, unless the page itself fails. */

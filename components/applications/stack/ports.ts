@@ -16,6 +16,7 @@ interface Port {
   readonly published?: number;
   readonly target: number;
   readonly protocol?: string;
+  readonly mode?: string;
 }
 
 export const portsOf = (service: Tree): readonly Port[] => (service.ports ?? []) as Port[];

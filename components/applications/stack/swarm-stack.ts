@@ -139,7 +139,7 @@ function servicesOf(
         `${unchecked.join(", ")}: the stack is unchanged, so its images were not checked, despite \`pull_policy: always\`. To deploy a tag that was pushed again, change \`${context.settingPrefix}redeploy\``,
         context.parent,
       );
-    await checkUrls(context, { ...result, isNew });
+    await checkUrls(context, { ...result, isNew, compose: await known(plan.real) });
     return services;
   });
 }

@@ -6,6 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { UserError } from "../../common/errors";
 import { isRunByDeploy, log, logMessage } from "../../common/log";
 import { known, oncePerRun } from "../../common/run";
+import { checkHostPort } from "../../network/host-ports";
 import { hasUrl, urlAt } from "../../network/ports";
 import {
   checkPort,
@@ -43,6 +44,7 @@ const reported = oncePerRun(() => new Set<string>());
 export interface Deployed extends DeploymentResult {
   /** Whether the deployment ran during this `pulumi up`, rather than an earlier one. */
   readonly isNew: boolean;
+  readonly compose?: Pick<Compose, "file">;
 }
 
 /**
@@ -55,7 +57,9 @@ export function announceUrls(
 ): void {
   if (!isRunByDeploy() || pulumi.runtime.isDryRun()) return;
 
-  pulumi.all([compose, connection, cluster?.openPorts]).apply(([{ file, urls }, { host }, open]) => {
+  const isSingleNode = cluster?.nodes.apply(nodes => nodes.length === 1);
+  const facts = pulumi.all([compose, connection, cluster?.openPorts, isSingleNode]);
+  facts.apply(([{ file, urls }, { host }, open, isSingle]) => {
     const running = Object.entries(file.services).filter(
       ([, service]) => Number(treeOf(service.deploy).replicas) !== 0,
     );
@@ -64,6 +68,8 @@ export function announceUrls(
       .map(url => `https://${url}`);
     const atPorts = running
       .flatMap(([, service]) => portsOf(service))
+      // Only `checkUrls` learns on which of several nodes such a port answers.
+      .filter(({ mode }) => mode !== "host" || isSingle)
       .flatMap(({ published, protocol = "tcp" }) =>
         published && protocol === "tcp" && open && hasUrl(published, open) ? urlAt(host, published) : [],
       );
@@ -159,19 +165,34 @@ async function afterCertificateRetry(
 }
 
 /**
- * For a cluster without an ingress, requests the stack's open HTTP ports at the manager's address, and returns their
- * statuses. After a new deployment, a port that does not respond is retried for `PORT_TIMEOUT_MS`.
+ * For a cluster without an ingress, requests the stack's open HTTP ports, and returns their statuses. A port with
+ * `mode: host` may answer on any node, because its tasks may have moved since the deployment.
+ * After a new deployment, a port that does not respond is retried for `PORT_TIMEOUT_MS`.
  */
 async function checkPorts(
-  { cluster, connection }: StackContext,
-  { services, allowedPorts, isNew }: Deployed,
+  { cluster, connection, name: stack }: StackContext,
+  { services, allowedPorts, isNew, compose }: Deployed,
 ): Promise<UrlStatus[]> {
   const [open, login] = await Promise.all([cluster && known(cluster.openPorts), known(connection)]);
   if (!open || !login) return [];
 
+  const request = async (route: PortRoute): Promise<UrlStatus | undefined> => {
+    const service = compose?.file.services[route.service.slice(`${stack}_`.length)] ?? {};
+    const isHostMode = portsOf(service).some(
+      ({ published, protocol = "tcp", mode }) =>
+        published === route.port && protocol === "tcp" && mode === "host",
+    );
+    if (!isHostMode) return checkPort(route, login.host);
+
+    const nodes = cluster && (await known(cluster.nodes));
+    return (
+      nodes && checkHostPort(route, { controlEndpoint: login.host, firstManager: nodes[0]?.name, nodes })
+    );
+  };
+
   const deadline = Date.now() + (isNew ? PORT_TIMEOUT_MS : 0);
   const check = async (route: PortRoute): Promise<UrlStatus[]> => {
-    const status = await checkPort(route, login.host);
+    const status = await request(route);
     if (!status) return [];
     return status.status || Date.now() >= deadline ? [status] : sleep(PAUSE_MS).then(() => check(route));
   };
