@@ -10,8 +10,10 @@
  * - 6: version 0.7.0. It would close the image store's port, and prune the last backup that is known to be complete.
  * - 7: version 0.8.0. It would end a rollback with any deployment.
  * - 8: version 0.9.0. It would start a service on an abandoned copy of its data.
+ * - 9: versions 0.10.0 to 0.12.0. They would run the Commands in command-names.ts again, and would give Ubuntu to the new
+ *   nodes of a pool whose default image is Debian.
  */
-export const STATE_FORMAT = 9;
+export const STATE_FORMAT = 10;
 
 /** Returns the highest `stateFormat` in these outputs of a stack and of its clusters, or 0 if none has one. */
 export function formatIn(outputs: readonly { readonly stateFormat?: unknown }[]): number {

@@ -1,4 +1,5 @@
 /** Extracts facts about a swarm's Command resources from the Pulumi state saved by the last update. */
+import { COMMAND_NAMES, legacyNameOf } from "./command-names";
 import { type CommandOutputs, type LastLogin, valuesIn } from "./commands";
 import { lastStateOf } from "./components";
 import { formerRotationsAmong, isUnguarded, joinTriggersOf } from "./legacy";
@@ -113,7 +114,7 @@ export class LastSwarm {
 
   /** The numbers of the last successful rotations, and the tokens that the script has printed, if the script has run. */
   public get rotation(): { readonly numbers: RotationNumbers; readonly stdout?: string } | undefined {
-    const command = this.command("rotation");
+    const command = this.command(COMMAND_NAMES.tokens);
     if (!command) return undefined;
 
     const values = valuesIn(command.stdin);
@@ -138,7 +139,7 @@ export class LastSwarm {
 
   /** The IDs of the swarm nodes whose droplets were known to be deleted at the time of the last `pulumi up`. */
   public get goneNodes(): string[] {
-    return this.triggersOf("data")?.[1]?.split(" ").filter(Boolean) ?? [];
+    return this.triggersOf(COMMAND_NAMES.placement)?.[1]?.split(" ").filter(Boolean) ?? [];
   }
 
   /** Returns whether the node's leave Command removes the node without checking for data. */
@@ -189,8 +190,10 @@ export class LastSwarm {
     });
   }
 
+  /** Finds a Command as Pulumi does: by its current name, or else by its alias. */
   private command(name: string): Partial<CommandOutputs> | undefined {
-    return this.commands.get(`${this.namePrefix}-${name}`);
+    const named = (storedName: string) => this.commands.get(`${this.namePrefix}-${storedName}`);
+    return named(name) ?? named(legacyNameOf(name) ?? name);
   }
 }
 

@@ -9,7 +9,7 @@ test("`workers` lists a new worker that has joined, although another worker is p
   const program = programOf({ ...SMALL, workers: { web: { count: 3 } } });
   const update = await runUpdate(program, {
     last,
-    skips: ({ name }) => /web-2|reconcile|data|stack/.test(name),
+    skips: ({ name }) => /web-2|reconcile|record-|stack/.test(name),
   });
   expect(outputsOfCluster(update).workers).toMatchObject([{ name: "web-0" }, { name: "web-1" }]);
 });

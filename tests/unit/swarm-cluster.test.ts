@@ -14,8 +14,6 @@ test("a cluster of 3 managers and 2 workers consists of exactly these resources"
   const world = await sharedCluster();
   expect(world.tree()).toEqual([
     "Command demo-bootstrap < Swarm demo",
-    "Command demo-data < Swarm demo",
-    "Command demo-delete-data < Swarm demo",
     "Command demo-manager-0-backup < Swarm demo",
     "Command demo-manager-0-docker-api < DockerApi demo-docker-api",
     "Command demo-manager-0-join < Swarm demo",
@@ -30,7 +28,9 @@ test("a cluster of 3 managers and 2 workers consists of exactly these resources"
     "Command demo-manager-2-leave < Swarm demo",
     "Command demo-manager-reconcile < Swarm demo",
     "Command demo-managers-settings < Swarm demo",
-    "Command demo-rotation < Swarm demo",
+    "Command demo-read-tokens < Swarm demo",
+    "Command demo-record-placement < Swarm demo",
+    "Command demo-record-protection < Swarm demo",
     "Command demo-web-0-join < Swarm demo",
     "Command demo-web-0-leave < Swarm demo",
     "Command demo-web-1-join < Swarm demo",
@@ -193,7 +193,7 @@ describe("secrets", () => {
   test("Commands whose output has a token keep it secret; nothing but progress is logged", async () => {
     const world = await sharedCluster(WITH_SECRETS);
     for (const one of world.commands()) {
-      const isToken = one.name === "demo-rotation";
+      const isToken = one.name === "demo-read-tokens";
       expect([one.name, one.inputs.logging]).toEqual([one.name, isToken ? "none" : "stderr"]);
       const hasToken = isToken || one.name === "demo-bootstrap";
       expect([one.name, one.additionalSecretOutputs.includes("stdout")]).toEqual([one.name, hasToken]);

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
+import { currentNameOf } from "../../components/last-state/command-names";
 import { STATE_FORMAT } from "../../components/last-state/format";
 import { CLUSTER } from "../../lab/drivers/cli";
 import { needing } from "../needs";
@@ -24,10 +25,10 @@ const RUNS_LATER = [
   ...["ca-rotation", "manager-token-rotated", "worker-token-rotated"],
 ];
 /** The Commands that may be replaced, which only read. No pool is reconciled, because one of its nodes may be off. */
-const RUNS_ANEW = ["unlock-key", "rotation"];
+const RUNS_ANEW = ["read-unlock-key", "read-tokens"];
 /** The Commands that point the nodes' timers to the new scripts, and the copies that they need. */
 const TIMERS = [...NODES, "db-0"].flatMap(node =>
-  ["alerts", "volume-backups", "scripts"].map(name => `${node}-${name}`),
+  ["alerts", "backup-timer", "scripts"].map(name => `${node}-${name}`),
 );
 /** The copies of the scripts, which each version replaces. */
 const COPIES = MANAGERS.map(node => `${node}-scripts`);
@@ -45,7 +46,7 @@ const IP_PROVIDER = "digitalocean-swarm-reserved-ips";
 /** The resources that are new. A preview assumes that all workers are on; `up` leaves out those that are off. */
 const MADE = [
   IP_PROVIDER,
-  ...["default", "docker-api", "managers-settings", "rotation", "data", "delete-data"],
+  ...["default", "docker-api", "managers-settings", "read-tokens", "record-placement", "record-protection"],
   ...NODES.flatMap(node => [`${node}-scripts`, `${node}-image-cleanup`]),
   ...["shop-stack-mounts", "ingress-stack-mounts"],
   // 0.1.0 gave nodes no names.
@@ -93,9 +94,10 @@ async function preview(kept: KeptState, folder?: string): Promise<Record<string,
   return names;
 }
 
-/** Returns the kind and name of a DigitalOcean resource, and only the name of any other. */
+/** Returns the kind and name of a DigitalOcean resource, today's name of a Command, and only the name of any other. */
 function nameOf(urn: string): string {
   const [, kind = "", name = ""] = /([^$:]+:[^$]*)::(?:swarm-)?([^:]*)$/.exec(urn) ?? [];
+  if (kind === "command:remote:Command") return currentNameOf(name);
   return kind.startsWith("digitalocean:") ? `${kind.split(":").at(-1) ?? ""} ${name}` : name;
 }
 
@@ -143,9 +145,9 @@ describe.each(RECENT_STATES)("the cluster of %s", (title, kept) => {
         .map(({ urn }) => nameOf(urn))
         .filter(name => patterns.some(pattern => pattern.test(name)))
         .sort();
-    const timers = named(/-\d-(alerts|volume-backups)$/);
+    const timers = named(/-\d-(alerts|backup-timer)$/);
     // Up to 0.11.0, the join tokens in the state may be outdated, so they are read again.
-    const tokens = isBefore(versionOf(title), "0.12.0") ? named(/^rotation$/) : [];
+    const tokens = isBefore(versionOf(title), "0.12.0") ? named(/^read-tokens$/) : [];
     const proxy = named(/^ingress-stack-(deploy|scripts)$/);
     const replaced = [...timers, ...named(/^manager-\d-scripts$/), ...tokens, ...proxy].sort();
     const copiesOnWorkers = named(/^(worker|db)-\d-scripts$/);

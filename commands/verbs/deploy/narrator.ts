@@ -27,6 +27,7 @@ import {
   isScript,
   nameOf,
   PACKAGE,
+  scriptNameOf,
   STACK_COMMAND,
   titleOf,
 } from "./urns";
@@ -229,9 +230,9 @@ export class Narrator implements Listener {
     if (isScriptOrNewKey(step)) {
       // The step runs a script or creates a key. Print only a stack's removal and the proxy's deployment.
       const stackCommand = STACK_COMMAND.exec(urn);
-      this.setActivity(urn, stackCommand ? "waiting for the manager" : `running ${nameOf(urn)}`);
+      this.setActivity(urn, stackCommand ? "waiting for the manager" : `running ${scriptNameOf(urn)}`);
       const removedStack = op === "delete" && stackCommand?.groups?.removed;
-      if (!stackCommand) this.scripts.add(nameOf(urn));
+      if (!stackCommand) this.scripts.add(scriptNameOf(urn));
       else if (removedStack) this.screen.line(`${verb} the stack ${removedStack}`);
       else if (op !== "delete" && isDeployment(urn) && isInIngress(urn))
         this.screen.once("deploys the ingress's proxy");

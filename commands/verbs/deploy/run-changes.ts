@@ -2,6 +2,8 @@
 import type { EngineEvent, StepEventMetadata } from "@pulumi/pulumi/automation";
 
 import { briefly } from "../../../components/applications/stack/preview/brief";
+import { COMMAND_NAMES } from "../../../components/last-state/command-names";
+import { rotatedBetween } from "../../../components/swarm/membership/rotation-text";
 import { compareNodes, describeFirstNodes, type Outputs } from "./node-changes";
 import {
   isDeployment,
@@ -9,6 +11,7 @@ import {
   isInPackage,
   isScript,
   PACKAGE,
+  scriptNameOf,
   STACK_COMMAND,
   STACK_TYPE,
   titleOf,
@@ -24,8 +27,6 @@ const VERBS: Readonly<Record<string, string>> = {
   import: "imported",
   "import-replacement": "imported",
 };
-/** The meanings of the numbers in the first trigger of the Command `rotation`: see swarm/membership/credentials.ts. */
-const ROTATED = ["the root CA", "the workers' join token", "the managers' join token"];
 const SWARM_TYPE = `${PACKAGE}Swarm`;
 const INGRESS_TYPE = `${PACKAGE}SwarmIngress`;
 const MAX_LISTED_RESOURCES = 3;
@@ -108,7 +109,9 @@ export class RunChanges {
 
   /** Returns the steps of an operation on the swarm's Commands whose names match a pattern. */
   private scripts(name: RegExp, op: string): Step[] {
-    return this.steps.filter(step => isScript(step.urn) && step.op === op && name.test(step.urn));
+    return this.steps.filter(
+      step => isScript(step.urn) && step.op === op && name.test(scriptNameOf(step.urn)),
+    );
   }
 
   /** Describes the effect of a higher `swarm.generation`. */
@@ -120,15 +123,12 @@ export class RunChanges {
   }
 
   private rotations(): string[] {
-    const numbersIn = (state: Step["old"]) =>
-      (state?.inputs.triggers as string[] | undefined)?.[0]?.split(" ");
+    const numbersIn = (state: Step["old"]) => (state?.inputs.triggers as string[] | undefined)?.[0];
 
     // The Command also runs to read the tokens, and then has the same numbers.
-    return this.scripts(/-rotation$/, "create-replacement").flatMap(step => {
-      const before = numbersIn(step.old);
-      const after = numbersIn(step.new);
-      const rotated = ROTATED.filter((_, index) => Number(after?.[index]) > Number(before?.[index]));
-      return rotated.length > 0 ? `rotated ${rotated.join(" and ")}` : [];
+    return this.scripts(new RegExp(`-${COMMAND_NAMES.tokens}$`), "create-replacement").flatMap(step => {
+      const rotated = rotatedBetween(numbersIn(step.old), numbersIn(step.new));
+      return rotated ? `rotated ${rotated}` : [];
     });
   }
 

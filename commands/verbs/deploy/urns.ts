@@ -1,4 +1,5 @@
 /** Reads the URNs in Pulumi's events. */
+import { currentNameOf } from "../../../components/last-state/command-names";
 
 export const PACKAGE = "digitalocean-swarm:index:";
 export const STACK_TYPE = `${PACKAGE}SwarmStack`;
@@ -12,6 +13,9 @@ export const titleOf = ({ urn, type }: { readonly urn: string; readonly type: st
 export const isInPackage = (urn: string): boolean => urn.includes(PACKAGE);
 export const isInIngress = (urn: string): boolean => urn.includes(`${PACKAGE}SwarmIngress$`);
 export const isScript = (urn: string): boolean => isInPackage(urn) && urn.includes("$command:remote:");
+/** Returns today's name of one of this package's scripts. Pulumi deletes the original of a renamed Command under its old name. */
+export const scriptNameOf = (urn: string): string =>
+  urn.includes(`${PACKAGE}Swarm$command:remote:Command::`) ? currentNameOf(nameOf(urn)) : nameOf(urn);
 export const isDeployment = (urn: string): boolean => isScript(urn) && urn.endsWith("-stack-deploy");
 export const isProgram = (urn: string): boolean => !urn || urn.includes("::pulumi:pulumi:Stack::");
 

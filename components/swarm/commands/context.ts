@@ -6,6 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { map } from "../../common/reader";
 import { known } from "../../common/run";
+import { legacyNameOf } from "../../last-state/command-names";
 import { type LastSwarm, lastSwarm } from "../../last-state/swarm";
 import type { SwarmNode } from "../../nodes/node";
 import { type Redial, redial } from "../../ssh/redial";
@@ -157,6 +158,7 @@ export class SwarmContext {
       buildCommandLine(run.script, about, run.seconds, user),
     );
 
+    const legacyName = legacyNameOf(run.name);
     const resource = new remote.Command(
       `${this.namePrefix}-${run.name}`,
       {
@@ -183,6 +185,7 @@ export class SwarmContext {
         ...(run.script === "leave" ? {} : { protect: false }),
         ...(at === "delete" ? {} : { dependsOn: copied, ...this.redial?.options }),
         ...(run.secret ? { additionalSecretOutputs: ["stdout"] } : {}),
+        ...(legacyName ? { aliases: [{ name: `${this.namePrefix}-${legacyName}` }] } : {}),
         ...opts,
       },
     );

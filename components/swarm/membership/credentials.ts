@@ -4,7 +4,9 @@ import { isDeepStrictEqual } from "node:util";
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
+import { describesChanges, logMessage } from "../../common/log";
 import { known } from "../../common/run";
+import { COMMAND_NAMES } from "../../last-state/command-names";
 import type { SwarmContext } from "../commands/context";
 import { findResult, idOf, relayWarnings, resultOf, stdoutOf } from "../commands/result";
 import { BOUNDS, input, type Inputs } from "../commands/script";
@@ -14,6 +16,7 @@ import { askForTokens } from "./ask-managers";
 import type { Initialised, JoinTokens } from "./bootstrap";
 import type { Member } from "./join";
 import { hostsToAsk } from "./joined-hosts";
+import { rotatedBetween } from "./rotation-text";
 import { isFirstUpdate } from "./survey";
 
 /** How long to wait for all nodes to renew their certificates after the root CA is rotated. */
@@ -31,7 +34,7 @@ export function storedTokens(context: SwarmContext, { firstTokens }: Initialised
   });
 }
 
-/** Returns the tokens in the output of the Command `rotation`, unless that Command has run no script. */
+/** Returns the tokens in the output of the Command `read-tokens`, unless that Command has run no script. */
 function tokensIn(stdout: string | undefined): JoinTokens | undefined {
   const json = findResult(stdout, "join tokens");
   return json === undefined ? undefined : (JSON.parse(json) as JoinTokens);
@@ -85,10 +88,13 @@ export function rotateAndReadTokens(
     } satisfies Inputs["rotate"]),
   );
   const nodeIds = pulumi.all(members.map(({ id }) => id));
+  const numbers = `${caRotation} ${workerTokenRotation} ${managerTokenRotation}`;
+  const lastTriggers = context.last.then(last => last.triggersOf(COMMAND_NAMES.tokens));
+  void lastTriggers.then(triggers => announceRotation(context, rotatedBetween(triggers?.[0], numbers)));
 
   const rotation = context.apply(
     {
-      name: "rotation",
+      name: COMMAND_NAMES.tokens,
       script: "rotate",
       alsoOnCreate: mustRun,
       about: "swarm",
@@ -96,7 +102,7 @@ export function rotateAndReadTokens(
       stdin,
       triggers: [
         // The CLI's `deploy` reads these numbers, to say what was rotated.
-        `${caRotation} ${workerTokenRotation} ${managerTokenRotation}`,
+        numbers,
         rejoinTriggerOf(settings),
         nodeIds.apply(ids => digest(ids.toSorted().join(" "))),
       ],
@@ -106,16 +112,19 @@ export function rotateAndReadTokens(
     },
     { dependsOn: after },
   );
-  relayWarnings(
-    rotation,
-    context.last.then(last => last.triggersOf("rotation")),
-  );
+  relayWarnings(rotation, lastTriggers);
 
   return { tokens: pulumi.secret(tokensAfter(context, initialised, rotation)), rotation };
 }
 
+/** Says in a preview what the update rotates, if anything. The Commands' names do not tell, because they usually only read. */
+function announceRotation({ parent }: SwarmContext, rotated: string): void {
+  const text = `rotates ${rotated}`;
+  if (rotated && describesChanges()) logMessage(parent, { kind: "changes", text }, `this update ${text}`);
+}
+
 /**
- * Returns the tokens that the Command `rotation` reads. The result must not depend on that Command: whenever Pulumi
+ * Returns the tokens that the Command `read-tokens` reads. The result must not depend on that Command: whenever Pulumi
  * replaces the Command, it would first delete the user's resources that use a token, such as a droplet.
  */
 function tokensAfter(
@@ -155,8 +164,13 @@ export function readUnlockKey(
   managersReconciled: remote.Command,
 ): pulumi.Output<string> {
   const { unlockKeyRotation: ROTATION } = context.settings;
+  void context.last.then(last => {
+    const [, lastRotation] = last.triggersOf(COMMAND_NAMES.unlockKey) ?? [];
+    if (ROTATION > Number(lastRotation)) announceRotation(context, "the unlock key");
+  });
+
   const command = context.apply({
-    name: "unlock-key",
+    name: COMMAND_NAMES.unlockKey,
     script: "unlock-key",
     about: "control endpoint",
     on: "control",

@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { ExistingCluster } from "../../account/existing-cluster";
 import { log } from "../../common/log";
+import { COMMAND_NAMES } from "../../last-state/command-names";
 import { lastMounts } from "../../last-state/stacks";
 import type { LastLeave } from "../../last-state/swarm";
 import type { SwarmNode } from "../../nodes/node";
@@ -26,7 +27,7 @@ export function permitDeletion(
   const IS_PROTECTED = cluster?.isProtected ?? false;
   return context.apply(
     {
-      name: "delete-data",
+      name: COMMAND_NAMES.protection,
       script: "permit-deletion",
       about: "swarm",
       on: context.firstManager,
@@ -104,7 +105,7 @@ export function saveDataLabels(
 
   const command = context.apply(
     {
-      name: "data",
+      name: COMMAND_NAMES.placement,
       script: "record-data",
       about: "swarm",
       on: context.firstManager,
@@ -130,7 +131,7 @@ export function saveDataLabels(
         // Like `GONE`, this trigger keeps its value once the nodes have been removed.
         ...(Object.keys(FORMER).length > 0
           ? [digest(JSON.stringify(FORMER))]
-          : ((await context.last).triggersOf("data")?.slice(2) ?? [])),
+          : ((await context.last).triggersOf(COMMAND_NAMES.placement)?.slice(2) ?? [])),
       ]),
     },
     { dependsOn: after },
@@ -138,7 +139,7 @@ export function saveDataLabels(
 
   relayWarnings(
     command,
-    context.last.then(last => last.triggersOf("data")),
+    context.last.then(last => last.triggersOf(COMMAND_NAMES.placement)),
   );
 
   return command;

@@ -19,6 +19,8 @@ export interface NodeSetting {
   /** The argument's name, for messages. */
   readonly argument: string;
   readonly script: ScriptName;
+  /** What follows the node's name in the name of the node's Command. @default the script's name */
+  readonly command?: string;
   readonly stdin: (node: SwarmNode) => pulumi.Input<string>;
   /** Changes whenever the script must run again. It is stored in the state, so it must reveal no secret. */
   readonly version: pulumi.Input<string>;
@@ -31,6 +33,9 @@ export interface NodeSetting {
   /** Whether the script's warnings become Pulumi's warnings. @default false */
   readonly relaysWarnings?: boolean;
 }
+
+const commandName = (node: SwarmNode, { script, command = script }: NodeSetting): string =>
+  `${node.name}-${command}`;
 
 /** Describes the Command that applies a setting on one node. */
 interface SettingCommand {
@@ -61,7 +66,7 @@ export function planSetting(
   const neededCommandOf = async (node: SwarmNode): NeededCommand => {
     // Read from the state how the node joined, and which version was last applied to which host.
     const { join } = (await last).node(node.name);
-    const [appliedTo, appliedVersion] = (await last).triggersOf(`${node.name}-${setting.script}`) ?? [];
+    const [appliedTo, appliedVersion] = (await last).triggersOf(commandName(node, setting)) ?? [];
     if (appliedVersion === undefined && setting.version === setting.initial(join)) return undefined;
 
     const [identity, host, version] = await Promise.all([
@@ -122,15 +127,16 @@ export function applySettings(
 function applySetting(
   context: SwarmContext,
   members: readonly Member[],
-  { script, stdin, neededCommands, relaysWarnings }: PlannedSetting,
+  setting: PlannedSetting,
   earlier: pulumi.Output<pulumi.Resource[]>,
 ): pulumi.Output<pulumi.Resource[]> {
+  const { script, stdin, neededCommands, relaysWarnings } = setting;
   const commandsOf = (group: readonly Member[], after: pulumi.Input<unknown>) => {
     const commandsByNode = group.map(async ({ node, joined }) => {
       const create = ({ version }: SettingCommand) =>
         context.run(
           {
-            name: `${node.name}-${script}`,
+            name: commandName(node, setting),
             script,
             about: node.name,
             on: node,
@@ -149,7 +155,7 @@ function applySetting(
       if (relaysWarnings)
         relayWarnings(
           command,
-          context.last.then(last => last.triggersOf(`${node.name}-${script}`)),
+          context.last.then(last => last.triggersOf(commandName(node, setting))),
         );
       return [command];
     });

@@ -8,6 +8,7 @@ import { createHmac } from "node:crypto";
 
 import * as pulumi from "@pulumi/pulumi";
 
+import { COMMAND_NAMES } from "../../last-state/command-names";
 import { volumeBackupInput } from "../backup/volumes";
 import { saveSettings } from "../commands/context";
 import { input, type Inputs } from "../commands/script";
@@ -41,6 +42,7 @@ export function timerSettings(
     {
       argument: "volumeBackups",
       script: "volume-backups",
+      command: COMMAND_NAMES.volumeBackups,
       stdin: () => backups,
       version: volumeBackups ? settingHash(args, volumeBackups) : OFF,
       initial: () => OFF,

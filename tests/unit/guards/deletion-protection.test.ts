@@ -74,8 +74,13 @@ test.each([{}, { project: "11111111-1111-1111-1111-111111111111" }])(
 test("the swarm is told when the protection changes", async () => {
   const off = await up({});
   const on = await up(ON, off);
-  expect([off, on].map(world => sentTo(world, "demo-delete-data").IS_PROTECTED)).toEqual(["false", "true"]);
-  expect(on.get("demo-delete-data").inputs.triggers).not.toEqual(off.get("demo-delete-data").inputs.triggers);
+  expect([off, on].map(world => sentTo(world, "demo-record-protection").IS_PROTECTED)).toEqual([
+    "false",
+    "true",
+  ]);
+  expect(on.get("demo-record-protection").inputs.triggers).not.toEqual(
+    off.get("demo-record-protection").inputs.triggers,
+  );
 });
 
 describe("a stack with `removeVolumes` whose stored script ignores the protection", () => {

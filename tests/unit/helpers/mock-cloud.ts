@@ -176,7 +176,7 @@ function fixedOutputs(type: string, name: string, given: Values, options: MockOp
 }
 
 function fixedStdout(name: string, stdout: string, { bootstrapped, bornAt, bornOn }: MockOptions): string {
-  if (name.endsWith("-rotation")) return stdout && JSON.stringify(SECOND_TOKENS);
+  if (name.endsWith("-read-tokens")) return stdout && JSON.stringify(SECOND_TOKENS);
   if (name.endsWith("-unlock-key")) return "SWMKEY-1-demo";
   if (!/-bootstrap(-g\d+)?$/.test(name)) return stdout;
 

@@ -43,6 +43,8 @@ export interface Recorded {
   /** Type and name of the resource that it is deleted with. */
   readonly deletedWith: string;
   readonly deleteBeforeReplace: boolean;
+  /** The names in its aliases. */
+  readonly aliases: readonly string[];
   /** The value whose change replaces the resource. */
   readonly replacementTrigger?: unknown;
   readonly protect: boolean;
@@ -89,6 +91,7 @@ interface Request {
   getReplaceonchangesList(): string[];
   getDeletedwith(): string;
   getDeletebeforereplace(): boolean;
+  getAliasesList(): { getUrn(): string; getSpec(): { getName(): string } | undefined }[];
   getReplacementTrigger(): { toJavaScript(): unknown } | undefined;
   getProtect(): boolean | undefined;
   getProvider(): string;
@@ -246,6 +249,9 @@ function record(
       replaceOnChanges: request.getReplaceonchangesList(),
       deletedWith: label(request.getDeletedwith()),
       deleteBeforeReplace: request.getDeletebeforereplace(),
+      aliases: request
+        .getAliasesList()
+        .map(alias => alias.getSpec()?.getName() ?? alias.getUrn().replace(/.*::/, "")),
       replacementTrigger: request.getReplacementTrigger()?.toJavaScript(),
       protect: request.getProtect() ?? false,
       provider: label(request.getProvider()),

@@ -45,11 +45,14 @@ export async function runUpdate(
   const operations = new Map<string, Operation>();
   const engine: Engine = async (resource, create) => {
     const key = keyOf(resource);
-    const former = last?.resources.find(other => keyOf(other) === key);
+    const former = [resource.name, ...resource.aliases]
+      .map(name => last?.resources.find(other => other.type === resource.type && other.name === name))
+      .find(Boolean);
     const operation = skips?.(resource) ? "skip" : operationOn(resource, former);
     operations.set(key, operation);
 
-    const [, saved] = Object.entries(last?.state ?? {}).find(([urn]) => urn.endsWith(key)) ?? [];
+    const storedKey = keyOf(former ?? resource);
+    const [, saved] = Object.entries(last?.state ?? {}).find(([urn]) => urn.endsWith(storedKey)) ?? [];
     const { id, ...state } = (saved?.outputs ?? {}) as { id?: string };
     if (operation === "same" || operation === "skip") return { id, state };
     if (operation === "update")

@@ -12,7 +12,8 @@ import { CLUSTER, makeCluster, ONE_NODE, sharedCluster } from "../helpers/cluste
 import { quiet, startRecording } from "../helpers/mocks";
 import { after } from "../helpers/next-up";
 
-const URN = "urn:pulumi:test::p::digitalocean-swarm:index:Swarm$command:remote:Command::demo-data";
+const URN =
+  "urn:pulumi:test::p::digitalocean-swarm:index:Swarm$command:remote:Command::demo-record-placement";
 /** Returns an error in the engine's form. */
 const failure = (details: string) => Object.assign(new Error(), { details });
 const REFUSED = {
@@ -28,7 +29,7 @@ test("the last state is read again if the engine is writing it at that moment", 
     return { outputs: { [URN]: { outputs: { triggers: ["one"] } } } };
   };
   await startRecording({ answers: { readStackResourceOutputs } });
-  expect((await lastSwarm("demo")).triggersOf("data")).toEqual(["one"]);
+  expect((await lastSwarm("demo")).triggersOf("record-placement")).toEqual(["one"]);
   expect(reads).toBe(5);
 });
 
@@ -39,7 +40,7 @@ test("a secret in a secret is read like a plain value", async () => {
   });
   const outputs = { [URN]: { outputs: { triggers: secret(["one", secret("two")]) } } };
   await startRecording({ answers: { readStackResourceOutputs: () => ({ outputs }) } });
-  expect((await lastSwarm("demo")).triggersOf("data")).toEqual(["one", "two"]);
+  expect((await lastSwarm("demo")).triggersOf("record-placement")).toEqual(["one", "two"]);
 });
 
 test("a program with a cluster and a stack reads it once, and no other folder reads it", async () => {

@@ -21,9 +21,9 @@ test.each([
   expect(commands(world)).toEqual(
     [
       "bootstrap",
-      "rotation",
-      "data",
-      "delete-data",
+      "read-tokens",
+      "record-placement",
+      "record-protection",
       "manager-reconcile",
       ...(workers ? ["web-reconcile"] : []),
       ...names.flatMap(name => ["join", "leave"].map(what => `${name}-${what}`)),
@@ -37,7 +37,7 @@ test.each([
 test("adding a node changes the inputs of its pool's Command, the data labels' Command and the tokens' Command only", async () => {
   const before = await makeCluster({ ...ONE_NODE, workers: { web: { count: 1 }, db: { count: 1 } } });
   const after = await makeCluster({ ...ONE_NODE, workers: { web: { count: 2 }, db: { count: 1 } } });
-  expect(changed(before, after)).toEqual(["demo-data", "demo-rotation", "demo-web-reconcile"]);
+  expect(changed(before, after)).toEqual(["demo-read-tokens", "demo-record-placement", "demo-web-reconcile"]);
 });
 
 test("`skip` and revisions name the nodes, and a node's own revision overrides its pool's", async () => {
@@ -116,7 +116,7 @@ describe("replacing a host changes what it must and nothing else", () => {
   ])("%s", async (node, names) => {
     const before = await sharedCluster();
     const after = await makeCluster({}, { generations: { [`demo-${node}`]: 1 }, bornAt: "10.110.0.10:2377" });
-    expect(changed(before, after)).toEqual(["demo-data", "demo-rotation", ...names].sort());
+    expect(changed(before, after)).toEqual(["demo-record-placement", "demo-read-tokens", ...names].sort());
     const triggers = (world: Recording, name: string) => world.get(name).inputs.triggers;
     for (const other of ["manager-0", "manager-1", "manager-2", "web-0", "web-1"])
       for (const name of [`demo-${other}-join`, `demo-${other}-leave`])
@@ -127,7 +127,7 @@ describe("replacing a host changes what it must and nothing else", () => {
       .filter(name => JSON.stringify(triggers(before, name)) !== JSON.stringify(triggers(after, name)));
     const own = ["backup", "docker-api", "join", "leave"].map(what => `demo-${node}-${what}`);
     expect(replaced.sort()).toEqual(
-      ["demo-data", ...own.filter(name => names.includes(name)), "demo-rotation"].sort(),
+      ["demo-record-placement", ...own.filter(name => names.includes(name)), "demo-read-tokens"].sort(),
     );
   });
 });

@@ -3,7 +3,7 @@ import { WITH_DOCKER } from "../../../components/ssh/sudo";
 import { isSecret, quiet, startRecording, valueOf } from "../helpers/mocks";
 
 async function deploy(more: Partial<SwarmNodeArgs> = {}) {
-  const world = await startRecording({ slow: ["rack-data"] });
+  const world = await startRecording({ slow: ["rack-record-placement"] });
   const host = { hostname: "a", publicAddress: "192.0.2.1", privateAddress: "10.0.0.1" };
   const { access } = new Swarm("rack", {
     nodes: [{ name: "a", role: "manager", host, ...more }],
@@ -34,7 +34,7 @@ test("`access` is the swarm's own login, as a secret", async () => {
 test("a stack waits for the nodes, but does not depend on a Command that a new node replaces", async () => {
   const { world } = await deploy();
   const { started, dependencies } = world.get("app-stack-deploy");
-  expect(started).toBeGreaterThan(world.get("rack-data").finished);
+  expect(started).toBeGreaterThan(world.get("rack-record-placement").finished);
   expect(dependencies.filter(name => name.includes(" rack-"))).toEqual(["Command rack-bootstrap"]);
 });
 

@@ -80,10 +80,10 @@ test("hosts that accept SSH become a swarm, without any DigitalOcean resource", 
     "rack-b-join",
     "rack-b-leave",
     "rack-bootstrap",
-    "rack-data",
-    "rack-delete-data",
     "rack-manager-reconcile",
-    "rack-rotation",
+    "rack-read-tokens",
+    "rack-record-placement",
+    "rack-record-protection",
     "rack-worker-reconcile",
   ]);
   // Nodes leave through the control endpoint; without a host key, no host is verified.

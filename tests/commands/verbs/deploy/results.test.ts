@@ -38,7 +38,7 @@ const droplet = (op: string, node: string) => step(op, DROPLET, `swarm-${node}`)
 function rotation(before: string, after: string): object[] {
   const [old, next] = [before, after].map(numbers => ({ inputs: { triggers: [numbers, "0 ", "hash"] } }));
   return ["delete-replaced", "replace", "create-replacement"].flatMap(op =>
-    step(op, `${SWARM}$${COMMAND}`, "swarm-rotation", old, next),
+    step(op, `${SWARM}$${COMMAND}`, "swarm-read-tokens", old, next),
   );
 }
 
@@ -81,6 +81,23 @@ function ending(events: readonly object[], status = 0): string[] {
   jest.restoreAllMocks();
   return (printed.trimEnd().split("\n\n").at(-1) ?? "").replaceAll("\n  ", " ").split("\n");
 }
+
+test("a preview lists a renamed Command once, although Pulumi deletes its original under the old name", () => {
+  let printed = "";
+  jest.spyOn(process.stdout, "write").mockImplementation(text => Boolean((printed += String(text))));
+  const narrator = new Narrator(new Screen(), true);
+  const events = [
+    ...["data", "delete-data", "rotation"].flatMap(name => script("delete-replaced", name)),
+    ...["record-placement", "record-protection", "read-tokens"].flatMap(name => script("replace", name)),
+  ];
+  for (const event of events) narrator.onEvent(event as EngineEvent);
+  narrator.finish(0, "");
+  jest.restoreAllMocks();
+
+  expect(printed.replace(/\s+/g, " ").trim()).toBe(
+    "runs these steps: swarm-record-placement, swarm-record-protection, swarm-read-tokens",
+  );
+});
 
 const CHANGES: [string, object[]][] = [
   [

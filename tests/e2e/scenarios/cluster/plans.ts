@@ -83,7 +83,7 @@ async function targets(world: World): Promise<void> {
   await update("8080", { target: ["**SwarmStack::shop"], targetDependents: true });
   assert.match(await liveVersion(world), /VERSION=3/);
 
-  const exclude = ["**Droplet::swarm-worker-0", "**::swarm-rotation"];
+  const exclude = ["**Droplet::swarm-worker-0", "**::swarm-read-tokens"];
   assert.equal((await update("8081", { exclude, excludeDependents: true })).update, 1);
 }
 

@@ -33,7 +33,7 @@ export const ROTATIONS: readonly Scenario[] = [
       }
       const tokens = () => [world.output("workerToken"), world.output("managerToken")];
       const before = tokens();
-      await world.up(both, { replace: ["swarm-rotation"] });
+      await world.up(both, { replace: ["swarm-read-tokens"] });
       assert.deepEqual(tokens(), before, "a Command that ran again made its rotation again");
       const labels = "docker info --format '{{json .Swarm.Cluster.Spec.Labels}}'";
       assert.deepEqual(JSON.parse(await world.onControl(labels)), {

@@ -75,8 +75,8 @@ test("a new cluster runs only the Commands that form it; those for backups and t
   expect(at(world, "create")).toEqual(
     [
       "bootstrap",
-      "data",
-      "delete-data",
+      "record-placement",
+      "record-protection",
       "manager-reconcile",
       "web-reconcile",
       ...nodes(world).map(node => `${node}-join`),
@@ -96,10 +96,10 @@ test("nodes leave through the control endpoint; the rest dials the node itself o
   const world = await makeCluster(args);
   expect(Object.fromEntries(world.commands().map(one => [short(one), hostOf(one)]))).toEqual({
     bootstrap: FIRST,
-    data: FIRST,
-    "delete-data": FIRST,
-    rotation: FIRST,
-    "unlock-key": CONTROL,
+    "record-placement": FIRST,
+    "record-protection": FIRST,
+    "read-tokens": FIRST,
+    "read-unlock-key": CONTROL,
     "manager-0-join": FIRST,
     "manager-reconcile": FIRST,
     "manager-0-leave": CONTROL,

@@ -113,9 +113,11 @@ test.each<[Partial<SwarmClusterArgs>, string]>([
 
 test("a droplet that leaves first waits until the swarm knows deleteData", async () => {
   const args = { workers: { db: { count: 1, volumes: { data } } }, deleteData: ["/srv/"] };
-  const world = await makeCluster(args, { answers: WITH_VOLUME, slow: ["demo-delete-data"] });
-  expect(sentTo(world, "demo-delete-data")).toMatchObject({ NAMES: '["/srv"]' });
-  expect(world.get("demo-db-0", "Droplet").started).toBeGreaterThan(world.get("demo-delete-data").finished);
+  const world = await makeCluster(args, { answers: WITH_VOLUME, slow: ["demo-record-protection"] });
+  expect(sentTo(world, "demo-record-protection")).toMatchObject({ NAMES: '["/srv"]' });
+  expect(world.get("demo-db-0", "Droplet").started).toBeGreaterThan(
+    world.get("demo-record-protection").finished,
+  );
 });
 
 test("the swarm is told which of the nodes that leave have no droplet any more", async () => {
@@ -130,7 +132,7 @@ test("the swarm is told which of the nodes that leave have no droplet any more",
     ...lastState(leave("web-8", "8", "python3 -ES leave.py"), leave("web-9", "9", "python3 -I -S - leave")),
     getDroplets: () => ({ droplets: [{ id: 9, name: "demo-web-9", tags: [], volumeIds: [] }] }),
   };
-  expect(sentTo(await makeCluster({}, { answers }), "demo-data")).toMatchObject({
+  expect(sentTo(await makeCluster({}, { answers }), "demo-record-placement")).toMatchObject({
     GONE: '["id-of-web-8"]',
     FORMER: '{"id-of-web-8":"","id-of-web-9":"demo-web-9"}',
     UNGUARDED: '["id-of-web-9"]',
@@ -140,7 +142,9 @@ test("the swarm is told which of the nodes that leave have no droplet any more",
 describe("a host's report", () => {
   async function disksFor(...lines: string[]): Promise<unknown[]> {
     const shell = { before: lines.map(line => `disk: ${line}\n`).join(""), after: "" };
-    return JSON.parse(sentTo(await makeCluster({}, { shell }), "demo-data").DISKS ?? "") as unknown[];
+    return JSON.parse(
+      sentTo(await makeCluster({}, { shell }), "demo-record-placement").DISKS ?? "",
+    ) as unknown[];
   }
 
   test("has its details if it is complete, even if it lists nothing", async () => {

@@ -30,7 +30,7 @@ describe("another value of `reconcile`", () => {
     "checks all members and all pools against the program, and touches nothing else: %j, %j",
     async (...options) => {
       expect(await changed(...options)).toEqual(
-        ["data", "manager-reconcile", "rotation", "web-reconcile", ...JOINS].sort(),
+        ["record-placement", "manager-reconcile", "read-tokens", "web-reconcile", ...JOINS].sort(),
       );
     },
   );
@@ -62,7 +62,14 @@ describe("another generation", () => {
 
   test("is sent to every join and every leave", async () => {
     expect(await changed({}, options.swarm)).toEqual(
-      ["data", "delete-data", "manager-reconcile", "rotation", ...JOINS, ...LEAVES].sort(),
+      [
+        "record-placement",
+        "record-protection",
+        "manager-reconcile",
+        "read-tokens",
+        ...JOINS,
+        ...LEAVES,
+      ].sort(),
     );
     const world = await sharedCluster(options);
     for (const name of ["bootstrap-g2", ...JOINS, ...LEAVES])
@@ -81,7 +88,7 @@ describe("another generation", () => {
       { swarm: { generation: 1, ...rotations } },
       { bootstrapped: { workerRotation: 3, caRotation: 1 } },
     );
-    expect(world.get("demo-rotation").inputs.create).toBeUndefined();
+    expect(world.get("demo-read-tokens").inputs.create).toBeUndefined();
     expect(tokenOf(world, "demo-web-0-join")).toBe(FIRST_TOKENS.worker);
     expect(tokenOf(world, "demo-manager-0-join")).toBe(FIRST_TOKENS.manager);
   });

@@ -50,7 +50,7 @@ test("a removed host is cleaned after the managers have removed it, with today's
   expect(inputs).toMatchObject({ update: expect.stringMatching(/leave\.py b$/) as string });
   expect(inputs).toMatchObject({ connection: { host: "192.0.2.8" } });
   expect(inputs).not.toHaveProperty("delete");
-  expect(dependencies).toContain("Command rack-data");
+  expect(dependencies).toContain("Command rack-record-placement");
   expect(inputOf(world)).toMatchObject({ node_id: nodeIdOf("10.0.0.2"), own_host: "kept" });
 
   const login = { host: "192.0.2.2", user: "admin", privateKey: "NEW KEY", hostKey: "ssh-ed25519 OF-B" };
@@ -71,7 +71,9 @@ test("the next update changes nothing, and contacts no removed host", async () =
   const removal = await up([A], { last: await up([A, B]) });
   const world = await up([A], { last: removal });
   expect(world.get("rack-b-leave").ignoreChanges).toEqual(["triggers", "connection", "update", "stdin"]);
-  expect(world.get("rack-data").inputs.triggers).toEqual(removal.get("rack-data").inputs.triggers);
+  expect(world.get("rack-record-placement").inputs.triggers).toEqual(
+    removal.get("rack-record-placement").inputs.triggers,
+  );
   expect(world.cleaned).toEqual([]);
 });
 
@@ -118,7 +120,7 @@ test.each([
   const { inputs } = world.get(`rack-${changed.name}-leave`);
   expect(inputs.triggers).toEqual(last.get("rack-b-leave").inputs.triggers);
   expect(world.commands().filter(({ name, inputs }) => name.endsWith("-leave") && inputs.update)).toEqual([]);
-  expect(JSON.parse(String(world.get("rack-data").inputs.stdin))).toHaveProperty("former", {});
+  expect(JSON.parse(String(world.get("rack-record-placement").inputs.stdin))).toHaveProperty("former", {});
 });
 
 test("another host with a new identity replaces the node, and the old host is not cleaned", async () => {

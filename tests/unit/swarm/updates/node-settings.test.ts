@@ -11,14 +11,14 @@ const triggersOf = (world: Recording, script: string) =>
 
 test("a cluster without alerts, volume backups and an image store has no resource or port for them", async () => {
   expect(JSON.stringify((await makeCluster({})).resources)).not.toMatch(
-    /-alerts|volume-backups|image-store|store_port|"794[78]"/,
+    /-alerts|volume-backups|backup-timer|image-store|store_port|"794[78]"/,
   );
 });
 
 test.each([
   ["alerts", ALERTS],
   ["image-store", { imageStore: true }],
-  ["volume-backups", { volumeBackups: { ...VOLUME_BACKUPS, password: "hidden" } }],
+  ["backup-timer", { volumeBackups: { ...VOLUME_BACKUPS, password: "hidden" } }],
 ])("%s: each node gets the secret settings once, and is told when they are removed", async (script, args) => {
   const first = await makeCluster(args);
   expect(stepsOf(first, script)).toHaveLength(5);

@@ -73,7 +73,7 @@ test("the swarm records the tunnel after all nodes have it, and before stacks ar
   expect(world.get(RECORD).dependencies).toEqual(
     expect.arrayContaining(TUNNELS.map(name => `Command ${name}`)),
   );
-  expect(world.get("demo-data").dependencies).toContain(`Command ${RECORD}`);
+  expect(world.get("demo-record-placement").dependencies).toContain(`Command ${RECORD}`);
 });
 
 test("turning the setting on changes no droplet, and makes no node join again", async () => {
