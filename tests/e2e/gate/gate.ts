@@ -51,7 +51,7 @@ async function create(shop: Shop): Promise<void> {
   await ask(world, "POST", `domains/${DOMAIN}/records`, wildcard);
 }
 
-/** The current package takes the cluster over. It replaces no droplet, restarts only the proxy, and runs no migration. */
+/** The current package takes the cluster over. It replaces no droplet, changes no token, restarts only the proxy, and runs no migration. */
 async function upgrade(shop: Shop): Promise<void> {
   const { world, reader } = shop;
   const identity = async () => ({
@@ -59,14 +59,24 @@ async function upgrade(shop: Shop): Promise<void> {
     tasks: await shop.tasks(
       "$(docker service ls --format '{{.Name}}' --filter label=com.docker.stack.namespace | grep -vx ingress_traefik)",
     ),
+    tokens: await world.onControl(
+      "set -e; for role in worker manager; do token=$(docker swarm join-token --quiet $role); echo $token | sha256sum; done",
+    ),
+    tokenOutputs: await reader.run(
+      "for role in worker manager; do pulumi stack output --show-secrets ${role}Token | sha256sum; done",
+    ),
     page: await shop.page(),
   });
   const before = await identity();
+  assert.equal(before.tokenOutputs, before.tokens);
 
   await shop.installCurrentPackage();
   // Another time limit makes the current scripts deploy the stack, although its services are unchanged.
   await reader.configure({ "stacks.shop.timeoutSeconds": 601 }, "prod");
-  assert.match(await shop.swarm("deploy --yes"), /the proxy restarts/);
+  const printed = await shop.swarm("deploy --yes");
+  assert.match(printed, /the proxy restarts/);
+  // No pool is warned of its image, and no renamed Command runs for its new name.
+  assert.doesNotMatch(printed, /ubuntu|debian|record-placement|record-protection|read-tokens/i);
   assert.deepEqual(await identity(), before);
 }
 

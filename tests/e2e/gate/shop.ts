@@ -78,13 +78,13 @@ export class Shop {
     await reader.run(`ln -s "$PWD/node_modules/.bin/digitalocean-swarm" "$npm_config_prefix/bin"`);
     // As the comment in that file says, the program then exports the join tokens too.
     await reader.run("sed -i 's/{ briefOutputs: true }//' index.js");
-    const withDocker = "ubuntu-24-04-x64";
+    // Without `image`, the last release chooses Ubuntu, which the upgrade must keep.
+    await reader.run("pulumi config rm --path managers.image");
     await reader.configure(
       {
-        "managers.image": withDocker,
         "managers.cloudInit": storage.cloudInit(awaiting(...PROXY, "postgres:17")),
         workers: {
-          worker: { count: 1, image: withDocker, cloudInit: storage.cloudInit(awaiting("postgres:17")) },
+          worker: { count: 1, cloudInit: storage.cloudInit(awaiting("postgres:17")) },
         },
         "ingress.letsEncrypt": outside.letsEncrypt,
       },
