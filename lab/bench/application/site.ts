@@ -5,7 +5,7 @@ import * as path from "node:path";
 import execa from "execa";
 
 import type { NodeOutput } from "../../../components";
-import { labConfig, type UpResult, QUICK_IMAGE } from "../../drivers";
+import { labConfig, QUICK_IMAGE, type UpResult } from "../../drivers";
 import { CliDriver } from "../../drivers/cli";
 import { withLab } from "../../with-lab";
 import { sshCommand } from "../readiness/hosts";

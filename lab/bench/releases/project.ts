@@ -5,12 +5,12 @@ import * as path from "node:path";
 import execa from "execa";
 import { stringify } from "yaml";
 
-import { QUICK_IMAGE } from "../../drivers";
 import { ask } from "../../../tests/e2e/clients/account-api";
 import { pageOf, PROXY, type Site } from "../../../tests/e2e/clients/https";
 import type { Outside } from "../../../tests/e2e/fixtures/outside";
 import { awaiting } from "../../../tests/e2e/fixtures/public-images/images";
 import type { World } from "../../../tests/e2e/runner/world";
+import { QUICK_IMAGE } from "../../drivers";
 import { DEPLOY, hasDeploy, install } from "./packages";
 
 const SETUP_MS = 900_000;

@@ -7,8 +7,8 @@ import { stripVTControlCharacters } from "node:util";
 import execa from "execa";
 import { stringify } from "yaml";
 
-import { QUICK_IMAGE } from "../../../../lab/drivers";
 import { quote } from "../../../../components/common/quote";
+import { QUICK_IMAGE } from "../../../../lab/drivers";
 import { commitAll, gitIn } from "../../../checkout";
 import { save } from "../../../unit/helpers/compose/folder";
 import { cli } from "../../clients/commands";
