@@ -184,10 +184,10 @@ export interface SwarmClusterArgs {
    */
   readonly dockerMirror?: pulumi.Input<string>;
   /**
-   * Whether new nodes automatically install the operating system's security updates every day (unattended-upgrades). If
-   * containerd and runc come from Docker's package repository, only `maintenance` updates them. The value `image` keeps
+   * Whether new nodes automatically install the operating system's security updates every day (unattended-upgrades). With
+   * `on`, those updates skip Docker and containerd, which `maintenance` updates. The value `image` keeps
    * the setting of the droplet's image, which is on for Ubuntu. To apply a change to existing nodes, run
-   * `digitalocean-swarm replace`. @default "image"
+   * `digitalocean-swarm replace`. @default `on` for `debian-13-x64`, otherwise `image`
    * @change for new nodes
    */
   readonly securityUpdates?: pulumi.Input<SecurityUpdates>;

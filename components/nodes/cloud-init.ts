@@ -1,6 +1,7 @@
 import type * as Yaml from "yaml";
 
 import type { Report } from "../common/reader";
+import { cloudConfigWithin } from "./cloud-config";
 
 /** The value of `cloudInit`, parsed. */
 export interface Extra {
@@ -20,7 +21,7 @@ const YAML = {
 } as const;
 const NON_JSON_TAG = /:(binary|omap|pairs|set|timestamp)$/;
 /**
- * The size limit for `cloudInit`. DigitalOcean accepts 64 KiB of user data, and this package needs up to 16 KiB of
+ * The size limit for `cloudInit`. DigitalOcean accepts 64 KiB of user data, and this package needs up to 22 KiB of
  * that.
  */
 const MAX_BYTES = 40 * 1024;
@@ -54,15 +55,6 @@ const REFUSAL_BY_KEY: Readonly<Record<string, string>> = {
   datasource: MODULES,
   datasource_list: MODULES,
 };
-
-/**
- * Serializes cloud-config as JSON, which is valid YAML and has fewer pitfalls. Characters that YAML does not allow, or
- * reads as line breaks, are escaped.
- */
-export function cloudConfig(config: object): string {
-  const escape = (char: string) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`;
-  return `#cloud-config\n${JSON.stringify(config).replace(/[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]/g, escape)}\n`;
-}
 
 /**
  * Merges the user's cloud-config into this package's cloud-config. The user's lists are appended to this package's
@@ -128,7 +120,9 @@ export function mergeCloudInits(clusterExtra: Extra, poolExtra: Extra, report: R
  * data.
  */
 function checkSize(extra: Extra, report: Report): Extra {
-  const bytes = Buffer.byteLength(cloudConfig(extra));
+  const { write_files: files } = extra.config;
+  const allFiles = [...(Array.isArray(files) ? (files as unknown[]) : []), { content: extra.script }];
+  const bytes = cloudConfigWithin(MAX_BYTES, { ...extra.config, write_files: allFiles }).length;
   if (bytes > MAX_BYTES)
     report(
       `needs ${bytes} bytes of user data, but the limit is ${MAX_BYTES}: shorten the text, or download large files at boot`,

@@ -105,15 +105,26 @@ export class NodePool extends pulumi.ComponentResource {
     const dockerVolumes = Object.keys(poolVolumes ?? {}).find(volume => poolVolumes?.[volume]?.docker);
     this.hostKey = ifCreated(key, key.publicKeyOpenssh);
 
-    // Returns the cloud-init user data for a droplet with these block volumes.
-    const userDataWith = (disks: readonly Disk[]): pulumi.Output<string> => {
+    // Returns the cloud-init user data for a droplet with this image and these block volumes.
+    const userDataWith = (
+      imageInput: pulumi.Input<string>,
+      disks: readonly Disk[],
+    ): pulumi.Output<string> => {
       const mounts = pulumi.all(disks.map(disk => pulumi.interpolate`${disk.name}=${disk.volume.name}`));
       return pulumi.secret(
         pulumi
-          .all([key.privateKeyOpenssh, this.hostKey, pulumi.output(args.software), args.user, mounts])
-          .apply(([hostPrivateKey, hostPublicKey, software, user, volumes]) =>
+          .all([
+            key.privateKeyOpenssh,
+            this.hostKey,
+            pulumi.output(args.software),
+            args.user,
+            mounts,
+            imageInput,
+          ])
+          .apply(([hostPrivateKey, hostPublicKey, software, user, volumes, image]) =>
             userData({
               ...software,
+              image,
               ports: args.ports,
               bootSeconds: args.bootSeconds,
               user,
@@ -126,7 +137,7 @@ export class NodePool extends pulumi.ComponentResource {
       );
     };
 
-    const sharedUserData = userDataWith([]);
+    let sharedUserData: pulumi.Output<string> | undefined;
     const droplets = args.nodes.map(wanted => {
       const node = {
         ...wanted,
@@ -137,7 +148,9 @@ export class NodePool extends pulumi.ComponentResource {
       const droplet = this.droplet(
         node,
         args,
-        disks.length > 0 ? userDataWith(disks) : sharedUserData,
+        disks.length > 0 || node.hasOwnImage
+          ? userDataWith(node.droplet.image, disks)
+          : (sharedUserData ??= userDataWith(node.droplet.image, [])),
         disks,
       );
 

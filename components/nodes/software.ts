@@ -27,11 +27,10 @@ export function resolveSoftware(reader: Reader, args: SoftwareArgs, maintenance:
         );
       return mirror;
     }),
-    securityUpdates: reader.read(
-      "securityUpdates",
-      args.securityUpdates ?? "image",
-      parseEnum(Object.values(SecurityUpdates)),
-    ),
+    securityUpdates:
+      args.securityUpdates === undefined
+        ? undefined
+        : reader.read("securityUpdates", args.securityUpdates, parseEnum(Object.values(SecurityUpdates))),
     daemon: reader.read("daemon", args.daemon ?? {}, parseDaemon),
     cloudInit: reader.read("cloudInit", args.cloudInit ?? "", parseCloudInit),
   };

@@ -2,12 +2,13 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
 import type * as pulumi from "@pulumi/pulumi";
-import { gzipSync, strToU8 } from "fflate";
 
 import { SCRIPTS } from "../common/scripts-folder";
 import type { SwarmPorts } from "../network/ports";
-import type { SecurityUpdates } from "./args";
-import { cloudConfig, type Extra, mergeCloudConfigs } from "./cloud-init";
+import { DEFAULT_IMAGE, type SecurityUpdates } from "./args";
+import { cloudConfigWithin, compressed } from "./cloud-config";
+import { type Extra, mergeCloudConfigs } from "./cloud-init";
+import { modulesOf } from "./cloud-init-modules";
 import type { Daemon } from "./daemon";
 import { END_UNUSED_CONNECTIONS, loginSetup, sshdConfig } from "./ssh-daemon";
 
@@ -15,7 +16,8 @@ import { END_UNUSED_CONNECTIONS, loginSetup, sshdConfig } from "./ssh-daemon";
 export interface HostSoftware {
   readonly dockerVersion: pulumi.Input<string>;
   readonly dockerMirror: pulumi.Input<string>;
-  readonly securityUpdates: pulumi.Input<SecurityUpdates>;
+  /** @default "on" for the default image, otherwise "image" */
+  readonly securityUpdates?: pulumi.Input<SecurityUpdates>;
   readonly daemon: pulumi.Input<Daemon>;
   readonly cloudInit: pulumi.Input<Extra>;
   /**
@@ -29,6 +31,8 @@ export interface HostSoftware {
 export interface UserData extends Omit<pulumi.Unwrap<HostSoftware>, "daemon" | "cloudInit"> {
   readonly daemon: Daemon;
   readonly cloudInit: Extra;
+  /** The droplet's image. It matters only without `securityUpdates`. @default none */
+  readonly image?: string;
   /** The node's SSH port and swarm ports. The host blocks its containers from connecting to the swarm ports. */
   readonly ports: SwarmPorts;
   /** The SSH user. */
@@ -47,13 +51,12 @@ export interface UserData extends Omit<pulumi.Unwrap<HostSoftware>, "daemon" | "
   readonly hostPublicKey: string;
 }
 
-/**
- * Reads a script and compresses it, because user data is limited in size; cloud-init decompresses it. fflate gives the
- * same bytes on every machine, whereas the output of Node.js' own gzip depends on the CPU.
- */
-function readCompressed(script: string): string {
-  const text = readFileSync(path.join(SCRIPTS, script), "utf8");
-  return Buffer.from(gzipSync(strToU8(text), { level: 9, mtime: 0 })).toString("base64");
+/** The size of the user data that DigitalOcean accepts. */
+const MAX_BYTES = 64 * 1024;
+
+/** Reads a script and compresses it, because user data is limited in size; cloud-init decompresses it. */
+function readCompressed(script: string): ReturnType<typeof compressed> {
+  return compressed(readFileSync(path.join(SCRIPTS, script), "utf8"));
 }
 /** The boot scripts, each with the suffix of its file name on the host. */
 const BOOT_SCRIPTS = [
@@ -127,8 +130,7 @@ export function userData(args: UserData): string {
       ...[...BOOT_SCRIPTS, ...(volumes.length > 0 ? [VOLUMES] : [])].map(([name, content]) => ({
         path: `${SBIN}${name}`,
         permissions: "0755",
-        encoding: "gz+b64",
-        content,
+        ...content,
       })),
       {
         path: "/etc/needrestart/conf.d/digitalocean-swarm.conf",
@@ -142,7 +144,8 @@ export function userData(args: UserData): string {
         content: prepareHostUnit({
           DOCKER_VERSION: args.dockerVersion,
           DOCKER_MIRROR: args.dockerMirror,
-          SECURITY_UPDATES: args.securityUpdates,
+          SECURITY_UPDATES: args.securityUpdates ?? (args.image === DEFAULT_IMAGE ? "on" : "image"),
+          ASKED_MODULES: modulesOf({ ...account, ...extra }).join(" "),
           MAINTENANCE: args.maintenance ?? "",
           DAEMON,
           EXTRA: script && EXTRA,
@@ -158,7 +161,7 @@ export function userData(args: UserData): string {
     runcmd: [["systemctl", "start", "--no-block", UNIT]],
   };
 
-  return cloudConfig(mergeCloudConfigs(config, extra));
+  return cloudConfigWithin(MAX_BYTES, mergeCloudConfigs(config, extra));
 }
 
 /**

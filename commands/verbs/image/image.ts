@@ -110,7 +110,7 @@ function buildImage(api: Api, options: ImageOptions, say: Say, remove: Remove): 
 function dropletRequest({ region, size, from, ...engine }: ImageOptions, hostKey: PrivateKey): object {
   const user_data = userData({
     ...engine,
-    securityUpdates: "image",
+    image: from,
     daemon: parseDaemon({}),
     cloudInit: { config: {}, script: "" },
     ports: swarmPorts(),

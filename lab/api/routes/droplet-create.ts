@@ -118,7 +118,8 @@ function check({ store }: Context, body: CreateRequest): Plan {
     size: size.slug,
     disk: size.disk,
     image: imageKey(image),
-    userData,
+    // Droplets are reported to read the UTF-8 of their user data as Latin-1.
+    userData: Buffer.from(userData).toString("latin1"),
     sshKeys: keys.flatMap(({ record }) => record?.publicKey.trim() ?? []),
     features: featuresOf(body),
     isPrivate: body.public_networking === false,

@@ -18,3 +18,14 @@ test("a droplet gets its own user data, and nobody else gets any", async () => {
   await lab.settled();
   expect(await ask(addressOf(two, "public"))).toBe("404 not found");
 });
+
+test("a droplet reads the UTF-8 of its user data as Latin-1", async () => {
+  const lab = await Lab.start();
+  const remoteAddress = addressOf(await lab.droplet({ user_data: "café" }), "public");
+  const { body } = await lab.api.metadata.inject({
+    method: "GET",
+    url: "/metadata/v1/user-data",
+    remoteAddress,
+  });
+  expect(body).toBe("cafÃ©");
+});

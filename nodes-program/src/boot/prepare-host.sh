@@ -11,11 +11,12 @@
 #       skips a new host.
 #     DAEMON: file with the wanted daemon.json, in the input format of daemon.py.
 #     EXTRA: the user's `cloudInit` script, or empty. It runs before Docker is installed, until it has succeeded once.
+#     ASKED_MODULES: the modules of cloud-init that this host's user data asks for, besides those in OUR_MODULES.
 #     VOLUMES, DOCKER_VOLUMES: the host's block volumes, in the input format of volumes.sh; empty for none.
 #     BOOT_SECONDS: the argument `timeouts.boot`, which limits how long temporary failures are retried. Examples are an
 #       unreachable repository, and apt's locks, which DigitalOcean's agents and apt-daily hold during the first boot.
 # Out: the file MARKER contains "ok" or the reason for the failure; `pulumi up` waits for it. Until then, the file PROGRESS
-#     names the current step.
+#     names the current step. The file MARKER.warnings has a line for each warning.
 set -Eeuo pipefail
 MARKER=${MARKER:-/var/lib/digitalocean-swarm/prepared}
 PROGRESS=${PROGRESS:-/var/lib/digitalocean-swarm/preparing}
@@ -36,6 +37,8 @@ RESULT=${RESULT:-/run/cloud-init/result.json}
 CLOUD_LOG=${CLOUD_LOG:-/var/log/cloud-init.log}
 # Exists if the user's program has succeeded on this droplet.
 EXTRA_RAN=${EXTRA_RAN:-/var/lib/cloud/instance/sem/digitalocean-swarm-extra}
+# The modules of cloud-init that the user data of every host needs.
+OUR_MODULES="bootcmd write_files ssh set_passwords runcmd"
 STEP=starting REASON='' STOPPING='' FIRST_BOOT=yes
 export DEBIAN_FRONTEND=noninteractive
 # shellcheck source=nodes-program/src/shared/apt.sh
@@ -45,7 +48,7 @@ export DEBIAN_FRONTEND=noninteractive
 
 main() {
   mkdir -p "$(dirname "$MARKER")"
-  rm -f "$MARKER"
+  rm -f "$MARKER" "$MARKER.warnings"
   trap 'give_up' ERR
   # On shutdown, let the current step finish, because the user's script may have requested the reboot itself.
   trap 'STOPPING=yes' TERM
@@ -58,6 +61,7 @@ main() {
   repeat_modules
   [[ -z ${EXTRA:-} || -e $EXTRA_RAN ]] || step "running the commands of \`cloudInit\`" run_extra
   step "writing the Docker engine's daemon.json" configure_engine
+  step "making the journal readable" repair_journal
   if engine_fits; then
     echo "a fitting engine is there"
   elif [[ $DOCKER_VERSION == distribution ]]; then
@@ -90,6 +94,8 @@ note() {
   echo "$1" >"$PROGRESS"
 }
 
+warn() { echo "$1" | tee -a "$MARKER.warnings"; }
+
 give_up() { finish "while $STEP: ${REASON:-$(tail -n 3 "$LOG" | tr '\n' ' ' | cut -c -600)}"; }
 
 # Writes the marker file atomically, so that no reader sees a partial result.
@@ -108,13 +114,25 @@ await_cloud_init() {
 }
 
 # Reruns the cloud-init modules that failed, for example `packages` if another program held apt's lock. cloud-init never
-# retries a module. Modules that run scripts are skipped, because those scripts come from the image.
+# retries a module.
 repeat_modules() {
-  local module failed
-  mapfile -t failed < <(sed -nE "/'scripts/d; s/^ *\"\('([a-z_-]+)', .*/\1/p" "$RESULT")
-  for module in "${failed[@]}"; do
-    step "running cloud-init's $module again" repeat_module "$module"
+  local failure failures module
+  mapfile -t failures < <(sed -nE "s/^ *\"\('([a-z0-9_-]+)', /\1 /p" "$RESULT")
+  for failure in "${failures[@]}"; do
+    module=${failure%% *}
+    failure=${failure%)\"*}
+    if [[ " $OUR_MODULES ${ASKED_MODULES:-} " == *" ${module//-/_} "* ]]; then
+      step "running cloud-init's $module again" repeat_module "$module"
+    else
+      step "running cloud-init's $module again" repeat_module_of_image "$module" "${failure#* }"
+    fi
   done
+}
+# repeat_module_of_image MODULE ERROR: a node does not need this module, so it gets one more try, and then only a warning.
+# The image's scripts get no second try, because they may not expect one.
+repeat_module_of_image() {
+  [[ $1 != scripts* ]] && timeout 60 cloud-init single --name "$1" --frequency always && return
+  warn "cloud-init's module $1 failed at the first boot: ${2:0:300}. The module belongs to the droplet's image, and the node works without it (log: $CLOUD_LOG)"
 }
 repeat_module() {
   # Update apt's package lists first, in case cloud-init failed to download them.
@@ -142,6 +160,15 @@ configure_engine() {
   outcome=$(python3 "$SBIN/digitalocean-swarm-daemon" "$DAEMON" /etc/docker/daemon.json)
   [[ $outcome == changed ]] || return 0
   ! systemctl is-active --quiet docker.service || : >"$RESTART"
+}
+
+# DigitalOcean's vendor data may reset the machine ID after journald has started. journalctl then finds no journal, and with it
+# none of Docker's errors, until journald restarts: https://github.com/digitalocean/marketplace-partners/issues/68
+repair_journal() {
+  command -v journalctl >/dev/null || return 0
+  [[ -z $(journalctl --quiet --lines 1 2>/dev/null) ]] || return 0
+  systemctl restart systemd-journald.service ||
+    warn "the journal is empty, and systemd-journald does not restart, so Docker's errors may be missing until the node reboots"
 }
 
 engine_fits() {
@@ -187,12 +214,22 @@ check_engine() {
 
 # https://wiki.debian.org/UnattendedUpgrades; the file's name puts it after the package's own 20auto-upgrades.
 security_updates() {
+  local -r drop_in=/etc/systemd/system/apt-daily-upgrade.service.d/digitalocean-swarm.conf
   local often=0
-  if [[ $SECURITY_UPDATES == on ]]; then
-    often=1
-    command -v unattended-upgrade >/dev/null || patiently install_packages unattended-upgrades
-  fi
+  [[ $SECURITY_UPDATES != on ]] || often=1
   printf 'APT::Periodic::%s "%s";\n' Update-Package-Lists $often Unattended-Upgrade $often >"$APT_CONF"
+  rm -f "$drop_in"
+  [[ $SECURITY_UPDATES == on ]] || return 0
+
+  # An update of the distribution's Docker packages may restart the containers. `maintenance` drains the node first.
+  echo 'Unattended-Upgrade::Package-Blacklist { "docker"; "containerd"; };' >>"$APT_CONF"
+  # If unattended-upgrades is missing, apt's daily job installs it, so that the first boot takes no longer.
+  mkdir -p "${drop_in%/*}"
+  cat >"$drop_in" <<UNIT
+[Service]
+Environment=DEBIAN_FRONTEND=noninteractive
+ExecStartPre=/bin/sh -c 'command -v unattended-upgrade || { apt-get -q update; apt-get -q -y -o DPkg::Lock::Timeout=600 install --no-install-recommends unattended-upgrades; }'
+UNIT
 }
 
 guard_from_containers() {

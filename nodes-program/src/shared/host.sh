@@ -5,7 +5,10 @@
 . shared/whole.sh
 . shared/disk.sh
 
-PREPARATION_LOG=/var/log/digitalocean-swarm-prepare.log
+PREPARATION_LOG=${PREPARATION_LOG:-/var/log/digitalocean-swarm-prepare.log}
+CLOUD_OUTPUT=${CLOUD_OUTPUT:-/var/log/cloud-init-output.log}
+# How often a wait for the first boot says what the host is doing.
+RELAY_SECONDS=${RELAY_SECONDS:-30}
 # This file holds the values of swarm.generation and swarm.reconcile for which this host's swarm membership was last checked.
 MEMBERSHIP=${MEMBERSHIP:-/var/lib/digitalocean-swarm/membership}
 
@@ -54,6 +57,7 @@ swarm_folder() { echo "$(data_root)/swarm"; }
 # wait_for_host SECONDS: waits until the host's first boot is over and its engine answers.
 wait_for_host() {
   ! is_ours || resume_preparation
+  RELAYED_AT=$SECONDS
   wait_until "$1" "the host's first boot and the Docker engine" is_prepared && guard_host && return
   [[ $(preparation) ]] || fail "the host's preparation did not finish in time; its last step was $(cat "$PROGRESS" 2>/dev/null) (log: $PREPARATION_LOG)"
   command -v docker >/dev/null || fail "there is no docker command; see /var/log/cloud-init-output.log on the host"
@@ -64,7 +68,8 @@ wait_for_host() {
 is_prepared() {
   local result
   result=$(preparation)
-  [[ $result ]] || return 1
+  [[ $result ]] || { relay_progress; return 1; }
+  relay_warnings
   if [[ $result != ok ]]; then
     : >"$MARKER.told"
     fail "the host's preparation failed: $result (log: $PREPARATION_LOG)"
@@ -72,6 +77,46 @@ is_prepared() {
   engine_answers && return
   retry_failed_engine
   return 1
+}
+
+# Says what the first boot is doing, every RELAY_SECONDS, unless that is unchanged.
+RELAYED='' RELAYED_AT=0
+relay_progress() {
+  ((SECONDS - RELAYED_AT >= RELAY_SECONDS)) || return 0
+  RELAYED_AT=$SECONDS
+  local progress error=''
+  progress=$(cat "$PROGRESS" 2>/dev/null) || true
+  progress=${progress:-waiting for cloud-init}
+  # A step that has failed and is being retried already has its error.
+  [[ $progress == *", waiting: "* ]] || error=$(output_of_step "$progress" | last_network_error)
+  progress+=${error:+: $error}
+
+  [[ $progress == "$RELAYED" ]] || say "the first boot is still $progress"
+  RELAYED=$progress
+}
+
+# output_of_step STEP: prints the end of what the preparation's current step has logged.
+output_of_step() {
+  if [[ $1 == "waiting for cloud-init" ]]; then
+    tail -n 20 "$CLOUD_OUTPUT"
+  else
+    # Each step begins with a line that has the time.
+    tail -n 20 "$PREPARATION_LOG" | awk '/^[0-9-]+T[0-9:]+Z / { text = ""; next } { text = text $0 "\n" } END { printf "%s", text }'
+  fi 2>/dev/null || true
+}
+
+# Prints only the error and its host name, because the rest of the output of the user's `cloudInit` may be secret.
+last_network_error() {
+  local -r errors='Could not resolve( host| proxy)?|Temporary failure resolving|(Could not|Failed to|Unable to) connect to'
+  grep -aoE "($errors):? '?[[:alnum:].-]+'?" | tail -n 1 || true
+}
+
+# Repeats the preparation's warnings, once.
+relay_warnings() {
+  [[ -s $MARKER.warnings ]] || return 0
+  local warning
+  while read -r warning; do say "warning: $warning"; done <"$MARKER.warnings"
+  rm -f "$MARKER.warnings"
 }
 
 # Starts Docker once more if its unit has failed, because the cause may be fixed. Ends the script if the unit fails again.

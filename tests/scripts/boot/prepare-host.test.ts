@@ -91,21 +91,29 @@ describe("security updates", () => {
     expect(made.read(file)).toBe("");
   });
 
-  test("are turned on, and their package is installed if it is missing", async () => {
+  const dropIn = "etc/systemd/system/apt-daily-upgrade.service.d/digitalocean-swarm.conf";
+
+  test("are turned on without Docker's packages, and apt's daily job installs their package if it is missing", async () => {
     const made = host();
     expect((await prepare(made, "any", { SECURITY_UPDATES: "on" })).code).toBe(0);
-    expect(made.read(file)).toBe(settings(1));
-    expect(calls(made)).toContain("apt install unattended-upgrades");
-    const there = host().install("unattended-upgrade");
-    expect((await prepare(there, "any", { SECURITY_UPDATES: "on" })).code).toBe(0);
-    expect(there.read(file)).toBe(settings(1));
-    expect(calls(there)).toEqual(START);
+    expect(made.read(file)).toBe(
+      `${settings(1)}Unattended-Upgrade::Package-Blacklist { "docker"; "containerd"; };\n`,
+    );
+    expect(calls(made)).toEqual(START);
+
+    const [, beforeJob = ""] = /^ExecStartPre=.* -c '(.*)'$/m.exec(made.read(dropIn)) ?? [];
+    const installations = () => calls(made).filter(call => /install .*unattended-upgrades$/.test(call));
+    expect((await made.bash(["-c", beforeJob])).code).toBe(0);
+    expect(installations()).toHaveLength(1);
+    expect((await made.install("unattended-upgrade").bash(["-c", beforeJob])).code).toBe(0);
+    expect(installations()).toHaveLength(1);
   });
 
-  test("are turned off", async () => {
-    const made = host();
+  test("are turned off, also in a snapshot that has them", async () => {
+    const made = host().write(dropIn, "[Service]\n");
     expect((await prepare(made, "any", { SECURITY_UPDATES: "off" })).code).toBe(0);
     expect(made.read(file)).toBe(settings(0));
+    expect(made.read(dropIn)).toBe("");
     expect(calls(made)).toEqual(START);
   });
 });
@@ -161,11 +169,46 @@ describe("a part of cloud-init that failed", () => {
         `{\n "v1": {\n  "errors": [\n   "('package_update_upgrade_install', ProcessExecutionError('x'))",\n   "('scripts_vendor', RuntimeError('y'))"\n  ]\n }\n}\n`,
       );
 
-  test("runs again, except for the image's own scripts", async () => {
+  const asked = { ASKED_MODULES: "packages package_update_upgrade_install" };
+  const failing = (module: string) =>
+    failed()
+      .write("result.json", `{\n "v1": {\n  "errors": [\n   "('${module}', OSError('x'))"\n  ]\n }\n}\n`)
+      .write("cloud-init.log", "")
+      .write("fail-cloud-init", "it failed\n");
+
+  test("runs again, except for the image's own scripts, which give a warning", async () => {
     const host = failed();
-    expect((await prepare(host, "any")).code).toBe(0);
+    expect((await prepare(host, "any", asked)).code).toBe(0);
     expect(calls(host)).toEqual(["apt update", AGAIN, ...START]);
+    expect(host.read("state/marker.warnings")).toMatch(
+      /^cloud-init's module scripts_vendor failed .*: RuntimeError\('y'\)\. .*\n$/,
+    );
   });
+
+  test.each(["keys_to_console", "package_update_upgrade_install", "ssh_import_id"])(
+    "only gives a warning if nobody has asked for it, and none if its second try succeeds: %s",
+    async module => {
+      const host = failing(module);
+      expect((await prepare(host, "any")).code).toBe(0);
+      expect(host.read("state/marker")).toBe("ok\n");
+      expect(host.read("state/marker.warnings")).toContain(
+        `module ${module} failed at the first boot: OSError('x').`,
+      );
+
+      rmSync(host.path("fail-cloud-init"));
+      expect((await prepare(host, "any")).code).toBe(0);
+      expect(host.read("state/marker.warnings")).toBe("");
+    },
+  );
+
+  test.each(["write_files", "write-files", "ssh"])(
+    "fails the node if every node needs it: %s",
+    async module => {
+      const host = failing(module);
+      expect((await prepare(host, "any")).code).not.toBe(0);
+      expect(host.read("state/marker")).toBe(`while running cloud-init's ${module} again: it failed\n`);
+    },
+  );
 
   test("is the reason if it fails again", async () => {
     const why = "while running cloud-init's package_update_upgrade_install again";
@@ -173,16 +216,25 @@ describe("a part of cloud-init that failed", () => {
       "fail-cloud-init",
       "E: Unable to locate package htpo\nRan it but it failed!\n",
     );
-    expect((await prepare(host, "any")).code).not.toBe(0);
+    expect((await prepare(host, "any", asked)).code).not.toBe(0);
     expect(host.read("state/marker")).toBe(`${why}: E: Unable to locate package htpo\n`);
     host.write("fail-cloud-init", "Ran it but it failed!\n");
     host.write(
       "cloud-init.log",
       "Traceback:\nOSError: Unknown user: x\n2026-12-23 [WARNING]: Ran it but it failed!\n",
     );
-    expect((await prepare(host, "any")).code).not.toBe(0);
+    expect((await prepare(host, "any", asked)).code).not.toBe(0);
     expect(host.read("state/marker")).toBe(`${why}: OSError: Unknown user: x\n`);
   });
+});
+
+test.each([
+  ["", true],
+  ["Started cron.service\n", false],
+])("journald is restarted only if the journal cannot be read: %j", async (journal, isRestarted) => {
+  const host = withEngine(stockHost(), "27.0.0").install("journalctl").write("out-journalctl", journal);
+  expect((await prepare(host, "any")).code).toBe(0);
+  expect(calls(host).includes("systemctl restart systemd-journald.service")).toBe(isRestarted);
 });
 
 describe("daemon.json", () => {

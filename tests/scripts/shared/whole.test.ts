@@ -69,3 +69,48 @@ describe("a host is not whole", () => {
     expect((await join(host)).stderr).toMatch(/error: the firewall rules that keep containers from/);
   });
 });
+
+describe("the wait for the first boot", () => {
+  const waitingFor = async (host: FakeHost) => {
+    const logs = { PREPARATION_LOG: host.path("prepare.log"), CLOUD_OUTPUT: host.path("cloud.log") };
+    const { stderr } = await host.run("join", JOIN, { env: { ...logs, RELAY_SECONDS: "0" } });
+    return stderr.match(/(?<=the first boot is still ).*/g);
+  };
+
+  test("relays the error of a step that is being retried, once", async () => {
+    const progress =
+      "adding Docker's package repository, waiting: curl: (6) Could not resolve host: a.example";
+    expect(await waitingFor(ours().write("state/progress", `${progress}\n`))).toEqual([progress]);
+  });
+
+  test("relays a network error of the running step, and nothing else of its output", async () => {
+    const step = "running the commands of `cloudInit`";
+    const earlier = `Could not resolve host: old.example\n2027-01-05T10:00:00Z ${step}\n`;
+    const host = ours().write("state/progress", step).write("prepare.log", earlier);
+    expect(await waitingFor(host)).toEqual([step]);
+    host.write(
+      "prepare.log",
+      `${earlier}SECRET curl: (6) Could not resolve host: a.example SECRET\nSECRET\n`,
+    );
+    expect(await waitingFor(host)).toEqual([`${step}: Could not resolve host: a.example`]);
+  });
+
+  test("relays a network error of cloud-init", async () => {
+    const host = ours().write(
+      "cloud.log",
+      "Err:1 http://a.example\n  Temporary failure resolving 'a.example'\n",
+    );
+    expect(await waitingFor(host)).toEqual([
+      "waiting for cloud-init: Temporary failure resolving 'a.example'",
+    ]);
+  });
+
+  test("relays the preparation's warnings, once", async () => {
+    const host = ours("ok\n").write("state/marker.warnings", "a module failed\n");
+    expect(await join(host)).toMatchObject({
+      code: 0,
+      stderr: expect.stringMatching(/: warning: a module failed\n/) as string,
+    });
+    expect((await join(host)).stderr).not.toContain("a module failed");
+  });
+});

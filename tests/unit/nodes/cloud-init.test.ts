@@ -1,4 +1,5 @@
 import { execFileSync } from "node:child_process";
+import { gunzipSync } from "node:zlib";
 
 import { parse } from "yaml";
 
@@ -60,7 +61,12 @@ test("`write_files` and `bootcmd` come after the program's entries, and other ke
     users: ["default", { name: "me" }],
     timezone: "Europe/Berlin",
     bootcmd: [...plain.bootcmd, ["sysctl", "-w", "a=1"]],
-    write_files: [...plain.write_files, { path: "/etc/a", permissions: 0o640, content: "no" }],
+    write_files: [
+      // The last of the program's files is the unit that names the modules of these keys.
+      ...plain.write_files.slice(0, -1),
+      expect.objectContaining({ path: plain.write_files.at(-1)?.path }),
+      { path: "/etc/a", permissions: 0o640, content: "no" },
+    ],
   });
 });
 
@@ -112,6 +118,38 @@ test("`runcmd` becomes one script for root that stops at the first failure, from
 test("a script is written as it is, but with Unix line ends", () => {
   const config = read("#!/usr/bin/env python3\r\nprint('x')\r\n");
   expect(extraOf(config)?.content).toBe("#!/usr/bin/env python3\nprint('x')\n");
+});
+
+test.each(["swap — 1 GB", "café ß’", "😀 \\😀", "\\u00e9 \u00a0\u0085\ufeff"])(
+  "the user data is ASCII, and has this text unchanged: %s",
+  text => {
+    const script = `#!/bin/sh\n# ${text}\n`;
+    const config = `#cloud-config\nbootcmd: [${JSON.stringify(text)}]\n`;
+    expect(render(script) + render(config)).toMatch(/^[\n -~]+$/);
+    // cloud-init's parser does not join surrogates.
+    expect(render(script)).not.toMatch(/\\ud[89a-f]/i);
+    expect(extraOf(read(script))?.content).toBe(script);
+    expect(read(config).bootcmd.at(-1)).toBe(text);
+  },
+);
+
+test("a long script in another alphabet still fits, although its escapes would not", () => {
+  const script = `#!/bin/sh\n${"# Подкачка на один гигабайт\n".repeat(700)}`;
+  expect(Buffer.byteLength(render(script))).toBeLessThan(64 * 1024);
+  const file = extraOf(read(script));
+  expect(file).toMatchObject({ encoding: "gz+b64", permissions: "0700" });
+  expect(gunzipSync(Buffer.from(file?.content ?? "", "base64")).toString()).toBe(script);
+});
+
+test.each([
+  ["packages: [htop]", "package_update_upgrade_install"],
+  ["swap: {size: auto}", "mounts"],
+  ["apt: {proxy: x}", "apt_configure"],
+  ["ca-certs: {trusted: []}", "ca_certs"],
+  ["timezone: UTC", "timezone"],
+])("the node learns that `%s` asks for the module %s", (line, module) => {
+  const [, modules = ""] = /ASKED_MODULES=([\w ]+)/.exec(render(`#cloud-config\n${line}\n`)) ?? [];
+  expect(modules.split(" ")).toContain(module);
 });
 
 test("the largest script fits into the user data", () => {

@@ -102,3 +102,18 @@ test("the check of a new droplet asks for the image that its pool keeps", async 
   const { refusal } = await guarded(argsWith({ web: { count: 2 } }), answers);
   expect(refusal).toContain(`web-1: there is no image "${UBUNTU}"`);
 });
+
+test("nodes with Debian 13 get security updates, unless `securityUpdates` is set", async () => {
+  const settingsIn = (world: Recording) =>
+    ["manager-0", "web-0", "web-1", "api-0"].map(
+      node => /SECURITY_UPDATES=(\w+)/.exec(String(world.get(`demo-${node}`).inputs.userData))?.[1],
+    );
+  const args = argsWith({
+    web: { count: 2, nodes: { "0": { image: UBUNTU } } },
+    api: { count: 1, image: DEBIAN },
+  });
+  expect(settingsIn(await makeCluster(args))).toEqual(["on", "image", "on", "on"]);
+  expect(settingsIn(await makeCluster({ ...args, securityUpdates: "image" }))).toEqual(
+    Array(4).fill("image"),
+  );
+});

@@ -14,6 +14,7 @@ import {
 } from "../../fixtures/prepared-droplet";
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
+import { FIRST_BOOT } from "./first-boot";
 
 /** A droplet, and the expected result of its preparation. */
 interface Case {
@@ -85,6 +86,7 @@ export const STOCK: readonly Scenario[] = [
     name: "stock: a version that is not there, a lock that is never given back: the reason, and a further run succeeds",
     run: refused,
   },
+  FIRST_BOOT,
 ];
 
 /** A command that writes one of the package's configuration files beforehand, which would make dpkg prompt. */

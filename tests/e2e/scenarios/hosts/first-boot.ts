@@ -1,0 +1,82 @@
+/** The first boot of a node with the default image, with the troubles that real droplets are reported to have. */
+import * as assert from "node:assert/strict";
+
+import { must } from "../../faults/fault";
+import { inside, versions } from "../../fixtures/prepared-droplet";
+import { ofItsOwnCluster } from "../../runner/scenario";
+import type { World } from "../../runner/world";
+
+const TEXT = "swap — 1 GB, café’s 😀";
+/** A name that no name server knows. */
+const MIRROR = "mirror.invalid";
+const VENDOR_SCRIPTS = "/var/lib/cloud/instance/scripts/vendor";
+
+/** Its `bootcmd` does what an image may do: it brings a script that fails, and resets the machine ID. */
+const CLOUD_INIT = `#cloud-config
+write_files: [{ path: /etc/note, content: "${TEXT}" }]
+runcmd: ["echo ${TEXT} >>/etc/note"]
+bootcmd:
+  - mkdir -p ${VENDOR_SCRIPTS} && install /bin/false ${VENDOR_SCRIPTS}/agent
+  - systemd-id128 new >/run/new-id && mount --bind /run/new-id /etc/machine-id
+`;
+
+export const FIRST_BOOT = ofItsOwnCluster(
+  "stock: a default node reports what it waits for, keeps any text, survives its image's faults, and updates itself",
+  async world => {
+    await versions(world);
+    const log = await createWithUnknownMirror(world);
+    assert.match(log, /warning: cloud-init's module scripts.vendor failed at the first boot/);
+
+    const node = world.node("manager-0");
+    assert.equal(await must(world, node, "cat /etc/note"), TEXT + TEXT);
+    assert.match(
+      await must(world, node, "journalctl --unit docker.service"),
+      /Daemon has completed initialization/,
+    );
+    await updatesItself(world);
+  },
+);
+
+/** Creates a cluster whose node finds Docker's repository only after `up` has reported the error. Returns the log. */
+async function createWithUnknownMirror(world: World): Promise<string> {
+  const mirror = new URL(world.lab.dockerMirror);
+  const config = {
+    managers: { count: 1, image: undefined },
+    workers: {},
+    cloudInit: CLOUD_INIT,
+    dockerMirror: world.lab.dockerMirror.replace(mirror.hostname, MIRROR),
+  };
+
+  let output = "";
+  const onOutput = (text: string) => {
+    output += text;
+    world.report(text);
+  };
+  const addName = async () => {
+    await world.eventually(300, "`up` to relay the node's error", () => {
+      assert.match(output, /the first boot is still .*Could not resolve host: mirror\.invalid/);
+      return Promise.resolve();
+    });
+    for (const { hostname } of await world.lab.droplets())
+      await inside(world, hostname, `echo ${mirror.hostname} ${MIRROR} >>/etc/hosts`);
+  };
+
+  const [{ log }] = await Promise.all([world.up(config, { onOutput }), addName()]);
+  return log;
+}
+
+/** Runs apt's daily job, whose timer is masked in the lab. */
+async function updatesItself(world: World): Promise<void> {
+  const run = (script: string) => must(world, world.node("manager-0"), script);
+  const enginePids = "systemctl show --property MainPID docker.service containerd.service";
+  const before = await run(enginePids);
+
+  await run("systemctl start --no-block apt-daily-upgrade.service");
+  await world.eventually(300, "the daily update to finish", () =>
+    run("test -e /var/lib/apt/periodic/upgrade-stamp && ! systemctl list-jobs | grep apt-daily"),
+  );
+  const log = await run("cat /var/log/unattended-upgrades/unattended-upgrades.log");
+  assert.match(log, /Allowed origins are: .*label=Debian-Security/);
+  assert.match(log, /Initial blacklist: docker containerd/);
+  assert.equal(await run(enginePids), before);
+}
