@@ -68,6 +68,7 @@ test("`outputsOf` has the cluster's types, and exactly its outputs", async () =>
   true satisfies Same<typeof referenced.unlockKey, pulumi.Output<string | undefined>>;
   true satisfies Same<Extract<keyof typeof outputs, "access" | "resources" | "urn">, never>;
   expect(Object.keys(exported).sort()).toEqual([...OUTPUTS].sort());
+  expect(await valueOf(referenced.sshPort)).toBe(22);
   expect(outputs.managers).toBe(cluster.managers);
 });
 

@@ -11,11 +11,6 @@ import { SIMULATED } from "../../../components/surroundings/simulated";
 import { CLUSTER, engineNode, service, task } from "../../commands/helpers/fixtures";
 import { valueOf } from "../helpers/mocks";
 
-jest.mock("node:timers/promises", () => {
-  const timers = jest.requireActual<typeof import("node:timers/promises")>("node:timers/promises");
-  return { ...timers, setTimeout: (_: number, value: unknown) => timers.setTimeout(1, value) };
-});
-
 afterEach(() => void jest.restoreAllMocks());
 
 /** Lets the port respond with a status, or in another protocol, at these addresses. All others refuse the connection. */

@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import { publicKeyOf } from "../../../../components/testing/values";
 import { isToBeRepeated } from "../../../../components/ssh/redial";
 import { resultIn } from "../../../../components/swarm/commands/result";
+import { publicKeyOf } from "../../../../components/testing/values";
 import { makeCluster } from "../../helpers/cluster";
 import { PROXY } from "../../helpers/invalid-arguments/access-cases";
 import { COMMAND, type MockOptions, valueOf } from "../../helpers/mocks";
