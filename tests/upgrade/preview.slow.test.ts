@@ -174,6 +174,17 @@ describe.each(RECENT_STATES)("the cluster of %s", (title, kept) => {
   });
 });
 
+test("an upgrade that was interrupted after it has renamed one Command runs none of the renamed Commands", async () => {
+  const [, kept] = keptStates().find(([title]) => title === "0.12.0-secured") as [string, KeptState];
+  const halfRenamed = JSON.stringify(kept).replaceAll('::swarm-data"', '::swarm-record-placement"');
+  expect(halfRenamed).toMatch(/::swarm-record-placement".*::swarm-rotation"/);
+
+  const { same } = await preview(JSON.parse(halfRenamed) as KeptState);
+  expect(same).toEqual(
+    expect.arrayContaining(["record-placement", "record-protection", "read-tokens", "read-unlock-key"]),
+  );
+});
+
 test("a cluster that a newer version has changed is refused", async () => {
   const [[, kept]] = keptStates() as [[string, KeptState]];
   const { resources: all } = kept.state.deployment as { resources: Resource[] };

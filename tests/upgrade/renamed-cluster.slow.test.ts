@@ -50,6 +50,18 @@ test.each<[string, Declared]>([
   600_000,
 );
 
+test("an upgrade that also renames the cluster runs none of the Commands that have a new name", async () => {
+  const CLUSTERS = JSON.stringify([{ name: "main", aliases: '[{ name: "swarm" }]' }]);
+  const { steps } = await onKeptState(KEPT, PROJECT, (driver, config, env) =>
+    driver.preview(config, { env: { ...env, CLUSTERS } }),
+  );
+
+  const same = steps.filter(({ op }) => op === "same").map(({ urn }) => urn.replace(/.*::/, ""));
+  expect(same).toEqual(
+    expect.arrayContaining(["main-record-placement", "main-record-protection", "main-read-tokens"]),
+  );
+});
+
 test("`--target` does not get a renamed cluster past the check", async () => {
   expect(await preview([{ name: "main" }], { target: ["**::main"] })).toMatch(REFUSAL);
 });
