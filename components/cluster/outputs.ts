@@ -1,8 +1,8 @@
-import type { NodeOutput as AnyNodeOutput } from "../nodes/node";
+import type * as Nodes from "../nodes/node";
 
 // The interface's own name is its name in the plugin's schema, and so in the SDKs of other languages.
 /** A node of a cluster, whose host is always a droplet. */
-interface NodeOutput extends AnyNodeOutput {
+interface NodeOutput extends Nodes.NodeOutput {
   /** The droplet's ID, as in `digitalocean.Droplet`. Where a resource takes a number, pass `Number(dropletId)`. */
   readonly dropletId: string;
 }
