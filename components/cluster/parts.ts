@@ -32,6 +32,8 @@ export interface ClusterContext {
 export interface Pools {
   readonly managers: NodePool;
   readonly workers: readonly NodePool[];
+  /** All pools, including those without nodes. */
+  readonly byName: Readonly<Record<string, NodePool>>;
   readonly firstManager: SwarmNode;
 }
 
@@ -55,7 +57,7 @@ export function sharedPoolArgs(
   { name, settings, gates }: ClusterContext,
   network: Network,
   key: LoginKey,
-): Omit<NodePoolArgs, "nodes" | "software" | "tags" | "firewall"> {
+): Omit<NodePoolArgs, "nodes" | "defaultImage" | "software" | "tags" | "firewall"> {
   return {
     cluster: name,
     region: settings.region,

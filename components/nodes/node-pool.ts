@@ -34,6 +34,8 @@ const IGNORED_PROPERTIES = [
 /** Arguments of {@link NodePool}. */
 export interface NodePoolArgs extends VolumeSite, AddressSearch {
   readonly nodes: readonly WantedNode[];
+  /** The image of the nodes that have no `image`. */
+  readonly defaultImage: Promise<string>;
   readonly found: Promise<ExistingCluster>;
   /** @default the region's default VPC */
   readonly vpcId?: pulumi.Input<string>;
@@ -68,6 +70,8 @@ export interface NodePoolArgs extends VolumeSite, AddressSearch {
 export class NodePool extends pulumi.ComponentResource {
   /** The pool's nodes, each with its droplet's name and addresses. */
   public readonly nodes: readonly SwarmNode[];
+  /** The nodes' droplets, in the order of `nodes`. */
+  public readonly droplets: readonly digitalocean.Droplet[];
   /** The volumes of all nodes. */
   public readonly volumes: readonly digitalocean.Volume[];
   /** The nodes' reserved IPs. The caller assigns them to the droplets later. */
@@ -101,15 +105,26 @@ export class NodePool extends pulumi.ComponentResource {
     const dockerVolumes = Object.keys(poolVolumes ?? {}).find(volume => poolVolumes?.[volume]?.docker);
     this.hostKey = ifCreated(key, key.publicKeyOpenssh);
 
-    // Returns the cloud-init user data for a droplet with these block volumes.
-    const userDataWith = (disks: readonly Disk[]): pulumi.Output<string> => {
+    // Returns the cloud-init user data for a droplet with this image and these block volumes.
+    const userDataWith = (
+      imageInput: pulumi.Input<string>,
+      disks: readonly Disk[],
+    ): pulumi.Output<string> => {
       const mounts = pulumi.all(disks.map(disk => pulumi.interpolate`${disk.name}=${disk.volume.name}`));
       return pulumi.secret(
         pulumi
-          .all([key.privateKeyOpenssh, this.hostKey, pulumi.output(args.software), args.user, mounts])
-          .apply(([hostPrivateKey, hostPublicKey, software, user, volumes]) =>
+          .all([
+            key.privateKeyOpenssh,
+            this.hostKey,
+            pulumi.output(args.software),
+            args.user,
+            mounts,
+            imageInput,
+          ])
+          .apply(([hostPrivateKey, hostPublicKey, software, user, volumes, image]) =>
             userData({
               ...software,
+              image,
               ports: args.ports,
               bootSeconds: args.bootSeconds,
               user,
@@ -122,14 +137,20 @@ export class NodePool extends pulumi.ComponentResource {
       );
     };
 
-    const sharedUserData = userDataWith([]);
-    const droplets = args.nodes.map(node => {
+    let sharedUserData: pulumi.Output<string> | undefined;
+    const droplets = args.nodes.map(wanted => {
+      const node = {
+        ...wanted,
+        droplet: { ...wanted.droplet, image: wanted.droplet.image ?? args.defaultImage },
+      };
       const disks = makeVolumes(node, args, child);
       const volumes = disks.map(({ volume }) => volume);
       const droplet = this.droplet(
         node,
         args,
-        disks.length > 0 ? userDataWith(disks) : sharedUserData,
+        disks.length > 0 || node.hasOwnImage
+          ? userDataWith(node.droplet.image, disks)
+          : (sharedUserData ??= userDataWith(node.droplet.image, [])),
         disks,
       );
 
@@ -151,6 +172,7 @@ export class NodePool extends pulumi.ComponentResource {
     this.nodes = droplets.map(({ node, droplet, host, disks, address }) =>
       withAddress(this.swarmNodeOf(node, droplet, host, disks), address),
     );
+    this.droplets = droplets.map(({ droplet }) => droplet);
     this.volumes = droplets.flatMap(({ volumes }) => volumes);
     this.addresses = droplets.flatMap(({ address }) => address ?? []);
 
@@ -170,6 +192,7 @@ export class NodePool extends pulumi.ComponentResource {
 
     this.registerOutputs({
       hostKey: this.hostKey,
+      defaultImage: args.defaultImage,
       notes: poolVolumes && (Object.fromEntries(savedNodes) as object),
     });
   }
@@ -205,7 +228,7 @@ export class NodePool extends pulumi.ComponentResource {
    * all data is flushed to the volumes.
    */
   private droplet(
-    node: WantedNode,
+    node: WantedNode & { readonly droplet: { readonly image: pulumi.Input<string> } },
     args: NodePoolArgs,
     data: pulumi.Output<string>,
     disks: readonly Disk[],

@@ -10,6 +10,7 @@ import { pageOf, PROXY, type Site } from "../../../tests/e2e/clients/https";
 import type { Outside } from "../../../tests/e2e/fixtures/outside";
 import { awaiting } from "../../../tests/e2e/fixtures/public-images/images";
 import type { World } from "../../../tests/e2e/runner/world";
+import { QUICK_IMAGE } from "../../drivers";
 import { DEPLOY, hasDeploy, install } from "./packages";
 
 const SETUP_MS = 900_000;
@@ -85,7 +86,9 @@ export class Project {
   /** Adds a worker to the cluster, and moves the application to the worker. */
   public async moveToWorker(): Promise<void> {
     this.hasWorker = true;
-    await this.run("pulumi config set --path workers.web.count 1");
+    await this.run(
+      `pulumi config set-all --path --plaintext workers.web.count=1 --plaintext workers.web.image=${QUICK_IMAGE}`,
+    );
     await this.commit();
     await this.updateCluster();
   }
@@ -113,7 +116,7 @@ export class Project {
       "digitalocean:apiEndpoint": this.world.lab.endpoint,
       "shop:name": this.name,
       "shop:region": "fra1",
-      "shop:managers": { count: 1, cloudInit: awaiting(...PROXY) },
+      "shop:managers": { count: 1, image: QUICK_IMAGE, cloudInit: awaiting(...PROXY) },
       "shop:firewall": { sshFrom: ["198.18.0.0/15"] },
       "shop:ingress": { domain: this.domain, loadBalancer: false, letsEncrypt: this.outside.letsEncrypt },
       "shop:stacks": { shop: { compose: "../compose.yaml", envFiles: [], build: { repository: "cluster" } } },
