@@ -186,6 +186,7 @@ export async function commandDuringBackups(stack: DirectStack): Promise<void> {
 
   const hold = `touch /tmp/held; while [ -e /tmp/held ]; do sleep 0.1; done`;
   await stack.onHost(`flock ${PAUSE_LOCK} timeout 600 sh -c '${hold}' >/dev/null 2>&1 </dev/null &`);
+  await world.eventually(60, "the lock to be held", () => stack.onHost("ls /tmp/held"));
   const waiting = startCommand(world, ["run", `${name}_web`, "echo", "ran"], { outputs: {} });
   let printed = "";
   waiting.all?.on("data", (chunk: Buffer) => (printed += chunk.toString()));
@@ -194,4 +195,7 @@ export async function commandDuringBackups(stack: DirectStack): Promise<void> {
   );
   await stack.onHost("rm /tmp/held");
   assert.equal((await waiting).stdout, "ran");
+
+  await world.onControl(`docker stack rm ${name}`);
+  await world.eventually(120, "the volume's removal", () => run(world, `volumes remove --yes ${name}_data`));
 }

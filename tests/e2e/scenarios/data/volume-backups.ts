@@ -13,8 +13,8 @@ import { mounting, onNode } from "../../fixtures/workloads";
 import { say } from "../../runner/make-world";
 import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
-import { commandDuringBackups } from "../commands/run-command";
 import { managers, workers } from "../cluster/configs";
+import { commandDuringBackups } from "../commands/run-command";
 import { BANK_NAMES, banksOn, transactionsIn } from "./banks";
 import { damagedBackup, rehearsalWithoutMemory, stoppedServices, wrapProgram } from "./volume-emergencies";
 
@@ -46,10 +46,10 @@ export const VOLUME_BACKUPS: readonly Scenario[] = [
       // The name of a stack is new in each run, so that a step can be repeated on a kept cluster.
       const newStack = (name: string) => new DirectStack(world, `${name}-${Date.now() % 10_000}`);
       const steps = {
+        run: () => commandDuringBackups(new DirectStack(world, newStack("run").name, "worker-0")),
         reboots: () => stoppedServices(newStack("stops")),
         memory: () => rehearsalWithoutMemory(newStack("memory")),
         damage: () => damagedBackup(newStack("damage"), storage),
-        run: () => commandDuringBackups(new DirectStack(world, newStack("run").name, "worker-0")),
         faults: async () => {
           const stack = new DirectStack(world, "shop");
           await restores(stack, storage);
