@@ -22,7 +22,8 @@ export async function promptForLogins(
   const omitted: string[] = [];
 
   async function replace(value: unknown, at: string): Promise<unknown> {
-    const isLogin = typeof value === "string" && (SECRET.test(at) || at.endsWith(".dockerConfig"));
+    const isLogin =
+      typeof value === "string" && (SECRET.test(at.replace(/"]$/, "")) || at.endsWith(".dockerConfig"));
     if (value instanceof Secret || isLogin) {
       const answer = await prompt(questions, at, value instanceof Secret ? value.value : value);
       if (!answer) omitted.push(at);

@@ -41,10 +41,17 @@ export class Replacements {
     return [...this.byOldValue.values(), ...this.byName.values()];
   }
 
-  /** Generates the successor of a password that only the stack's own services check. */
-  public generatePassword(name: string, old: string): void {
-    if (!this.byOldValue.has(old))
-      this.byOldValue.set(old, { name, value: randomSecret(PASSWORD_BYTES), origin: "generated" });
+  /**
+   * Generates the successor of a password that only the stack's own services check.
+   * @param spelling - How a URL has the password.
+   */
+  public generatePassword(name: string, old: string, spelling = old): void {
+    const replacement = this.byOldValue.get(old) ?? {
+      name,
+      value: randomSecret(PASSWORD_BYTES),
+      origin: "generated",
+    };
+    this.byOldValue.set(old, replacement).set(spelling, replacement);
   }
 
   /** Returns staging's value for a setting that is not harmless. */

@@ -1,5 +1,6 @@
 /** Gives a Docker stack staging's values: in its variables, its stored files and its services' environment. */
 import * as path from "node:path";
+import { unescape } from "node:querystring";
 
 import { linesIn, unquoted } from "../../../components/applications/stack/compose/load/env-lines";
 import { referencedNames } from "../../../components/applications/stack/compose/load/variables";
@@ -15,7 +16,7 @@ import { isApplication, isDataStore } from "../init/site/fronts";
 import { isSecretName, Kinds, type Setting } from "./kinds";
 import type { Replacements } from "./replacements";
 
-const REFERENCE = /\$\{\w+\}|\$[A-Z_][A-Z\d_]*\b/g;
+const REFERENCE = /(?<![$\\])\$(\{\w+\}|[A-Z_][A-Z\d_]*\b)/g;
 const DEFAULT = /\$\{(\w+):?-([^{}$\n]+)\}/g;
 
 /** A value, and how to write staging's value to the same place. */
@@ -82,10 +83,15 @@ export class StagingValues {
 
     for (const { name, value = "" } of this.start.entries) {
       const password = this.kinds.ownPasswordIn(value);
-      const isKnown = ofServers.some(([, other]) =>
-        [other, encodeURIComponent(other)].includes(password ?? ""),
+      if (!password || this.fixedPasswords.has(password)) continue;
+
+      // A URL may or may not encode a password's special characters.
+      const isAsWritten = ofServers.some(([, other]) => other === password);
+      this.replacements.generatePassword(
+        `the password in ${name}`,
+        isAsWritten ? password : unescape(password),
+        password,
       );
-      if (password && !isKnown) this.replacements.generatePassword(`the password in ${name}`, password);
     }
   }
 
@@ -141,9 +147,14 @@ export class StagingValues {
     return [...this.linesOf(file)].map(([name, written]) => {
       const isLiteral = isRaw(file, this.start) || written.startsWith("'");
       const template = isRaw(file, this.start) ? written : unquoted(written);
+      const own = template.replaceAll(REFERENCE, "").replaceAll(DEFAULT, "$2");
+      // The parser has removed the escapes.
+      const parsed = this.start
+        .named(name)
+        .find(({ source: { place } }) => place?.kind === "line" && place.file === file)?.value;
       return {
         name: this.mostTellingName(name),
-        value: isLiteral ? template : template.replaceAll(REFERENCE, ""),
+        value: isLiteral || own === template ? (parsed ?? template) : own,
         template,
         isPrivate: true,
         write: (values, value, isRewritten) =>

@@ -130,11 +130,11 @@ secrets: { signer: { file: signer.pem }, pin: { file: pin.txt } }
       },
       { stacks: { shop: { compose: "compose.yaml", variables: { TAG: "1.10" } } } },
       {
-        "stacks.shop.variables.POSTGRES_PASSWORD": "LIVE/p4ssw0rd",
+        "stacks.shop.variables.POSTGRES_PASSWORD": "LIVE/p4ss!$w0rd",
         "stacks.shop.variables.MAIL_TOKEN": "LIVE-mail",
         "stacks.shop.variables.STRIPE_KEY": "LIVE-stripe",
         'stacks.shop.storedFiles["app.env"]':
-          "REPORTS='postgres://shop:LIVE%2Fp4ssw0rd@db/reports'\nCOPY=${POSTGRES_PASSWORD}\nCLIENT=LIVE8fK2xQ\nWAREHOUSE_DB_URL=postgres://u:LIVE@a.db.ondigitalocean.com/x\nS3_BUCKET=shop\n",
+          "REPORTS='postgres://shop:LIVE%2fp4ss%21%24w0rd@db/reports'\nPGPASSWORD=LIVE/p4ss!$$w0rd\nCOPY=${POSTGRES_PASSWORD}\nCLIENT=LIVE8fK2xQ\nWAREHOUSE_DB_URL=postgres://u:LIVE@a.db.ondigitalocean.com/x\nS3_BUCKET=shop\n",
         'stacks.shop.storedFiles["pin.txt"]': "LIVE-pin",
         "stacks.shop.environment.web.RAILS_MASTER_KEY": "RAILS_MASTER_KEY=LIVE-master",
       },
@@ -170,6 +170,7 @@ secrets: { signer: { file: signer.pem }, pin: { file: pin.txt } }
       DATABASE_URL: `postgres://shop:${password}@db/shop`,
       REPORTS: `postgres://shop:${password}@db/reports`,
       COPY: password,
+      PGPASSWORD: password,
       REDIS_URL: `redis://:${cachePassword}@cache`,
       WAREHOUSE_DB_URL: answers.STAGING_WAREHOUSE_DB_URL,
       MODE: "fast",
