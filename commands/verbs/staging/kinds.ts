@@ -27,30 +27,34 @@ export type Kind =
   /** Anything else that may be secret, or may lead to production. A random value cannot replace it. */
   | "other";
 
-const FURTHER_SECRET = /(PW|_PIN|^PIN|PASSPHRASE|PEPPER|CREDENTIALS?|SECRETS|KEYS|_AUTH)$/i;
+const FURTHER_SECRET = /(PW|_PIN|^PIN|PASSPHRASE|PEPPER|CREDENTIALS?|SECRETS|KEYS|BASIC_AUTH)$/i;
 const DATA_STORE_ADDRESS = anyOf(
   /(DATABASE|DB|PG|POSTGRES|MYSQL|MARIADB|MONGO|REDIS|VALKEY|MEMCACHED?)\w*(UR[IL]|HOST|SERVER|ADDR|DSN)/,
   /(BROKER|AMQP|RABBITMQ|KAFKA|QUEUE|CACHE|SEARCH|ELASTIC|MEILI)\w*(UR[IL]|HOST|SERVER|ADDR|DSN)/,
   /CONNECTION_?STRING/,
 );
 /** Whoever knows such an address can write to it. */
-const RECEIVER = /WEBHOOK|PING|HEARTBEAT|ALERT|NOTIFY|DSN/;
-const PRIVATE_HOST = /^(10|192\.168|172\.(1[6-9]|2\d|3[01]))\.[\d.]+$|\.db\.ondigitalocean\.com$/;
+const RECEIVER = /WEBHOOK|(^|_)PING|HEARTBEAT|ALERT|NOTIFY|DSN/;
+const PRIVATE_HOST = /^(10\.\d+|192\.168|172\.(1[6-9]|2\d|3[01]))\.\d+\.\d+$|\.db\.ondigitalocean\.com$/;
+const WORD = anyOf(
+  /^([A-Za-z][a-z]{0,14}|[A-Z]{1,12})\d{0,4}$/,
+  /^[a-z]*([A-Z][a-z]{1,12}){2,4}$/,
+  /^\d{1,10}[A-Za-z]{0,3}$/,
+  /^(\w{1,4}|[a-z\d]{1,7})$/,
+);
 
 export const isSecretName = (name: string): boolean => SECRET.test(name) || FURTHER_SECRET.test(name);
 
 /** Returns whether a text has only words and small numbers, unlike a key or a token. */
 export const isReadable = (text: string): boolean =>
-  (text.match(/[a-z\d]+/gi) ?? []).every(word =>
-    /^([A-Za-z][a-z]{0,14}|[A-Z]{1,12}|\d{1,6}|\w{1,4})$/.test(word),
-  );
+  (text.match(/[a-z\d]+/gi) ?? []).every(word => WORD.test(word));
 
 /** Returns the host in a URL, a connection string or a plain address. */
 function hostIn(value: string): string | undefined {
   const match =
     /:\/\/(?:.*@)?([\w.-]*)/.exec(value) ??
     /\b(?:host|server|data source)=([\w.-]*)/i.exec(value) ??
-    /^([\w-]+(?:\.[\w-]+)+)(?::\d+)?(?:,|$)/.exec(value);
+    /^((?:[\w-]+\.)+[a-zA-Z]+|\d+(?:\.\d+){3})(?::\d+)?(?:,|$)/.exec(value);
   return match?.[1];
 }
 

@@ -50,7 +50,7 @@ export async function promptForHosts(
   for (const host of old) {
     const parse = (typed: string) => {
       const plain = hostName(typed.replace(WILDCARD, ""));
-      const chosen = WILDCARD.test(host) ? `*.${plain}` : plain;
+      const chosen = host.startsWith("*.") ? `*.${plain}` : plain;
       if ([...old, ...recorded].some(taken => taken === chosen || taken === plain))
         refuse(`${plain} belongs to production. Choose another host name`);
       return [...hosts.values()].includes(chosen) ? refuse(`${chosen} is already taken`) : chosen;

@@ -91,7 +91,7 @@ export function savedIn(file: string): Tree {
   visit(document, {
     Scalar(role, scalar, ancestors) {
       const { source, value } = scalar;
-      if (value === null || source === "<<" || String(value as string) === source) return;
+      if (value === null || source === "<<" || JSON.stringify(value) === source) return;
 
       const isVariable = ancestors.some(
         node => isPair(node) && isScalar(node.key) && node.key.value === "variables",

@@ -78,7 +78,7 @@ export class Replacements {
       byDefault: NONE,
       async parse(typed) {
         const text = typed === NONE ? "" : await readFileOrStdin(typed);
-        return text && text.trim() === old.trim() ? refuse("that is production's file") : text;
+        return text !== "" && text.trim() === old.trim() ? refuse("that is production's file") : text;
       },
     });
     this.byName.set(file, { name: file, value, origin: value ? "given" : "empty" });

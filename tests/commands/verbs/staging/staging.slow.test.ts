@@ -68,20 +68,15 @@ function readStaging() {
   const settings = readSettings(values, at => errors.push(at));
   expect(errors.filter(at => at !== "firewall")).toEqual([]);
 
-  const {
-    compose = "",
-    overrides = [],
-    variables = {},
-    storedFiles = {},
-    ...shop
-  } = settings.stacks?.shop ?? {};
+  const shop = settings.stacks?.shop;
+  const { compose = "", overrides = [], variables = {}, storedFiles = {} } = shop ?? {};
   const stack = readCompose({
     name: "shop",
     files: [compose, ...overrides].map(inStack),
     profiles: [],
     variables,
-    environment: shop.environment,
-    envFiles: shop.envFiles?.map(inStack),
+    environment: shop?.environment,
+    envFiles: shop?.envFiles?.map(inStack),
     storedFiles: Object.fromEntries(Object.entries(storedFiles).map(([file, text]) => [inStack(file), text])),
   });
   expect(stack.errors).toEqual([]);
