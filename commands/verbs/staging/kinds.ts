@@ -81,9 +81,9 @@ export class Kinds {
     const outsideHost = this.outsideHostIn(value);
     if (outsideHost) {
       const hasOtherProtocol = /^(?!https?:|wss?:|smtps?:)[\w+:]+:\/\//i.test(value);
+      const hasLogin = /:\/\/[^/]*@/.test(value) || passwordIn(value) !== undefined;
       if (DATA_STORE_ADDRESS.test(name) || PRIVATE_HOST.test(outsideHost)) return "data-store";
-      if (hasOtherProtocol || /:\/\/[^/]*@/.test(value) || (RECEIVER.test(name) && value.includes("://")))
-        return "other";
+      if (hasOtherProtocol || hasLogin || (RECEIVER.test(name) && value.includes("://"))) return "other";
     }
 
     const isSwitchOrPath = NO_SECRET.test(value) && isReadable(value);
@@ -96,7 +96,7 @@ export class Kinds {
     const rest = password ? value.replace(password, "") : value;
     // A committed `SORT_KEY=name` is no secret.
     const isSecret = isSecretName(name) && (isPrivate || !name.endsWith("KEY"));
-    if (isSecret || (hostIn(value) === undefined && isConfidential(name, value)))
+    if (isSecret || (password === undefined && isConfidential(name, value)))
       // A random key would not open the application's credentials, and so keep it from starting.
       return name === "RAILS_MASTER_KEY" || value.includes("\n") ? "other" : "secret";
     return isPrivate && !isReadable(rest) ? "other" : "harmless";
