@@ -107,7 +107,7 @@ test.each(COMMANDS)(
       const files = [
         file ?? "",
         ...(script === "swarm"
-          ? ["program", "options", "init", "env", "volumes"].map(name => `commands/usage/${name}.ts`)
+          ? readdirSync(path.join(ROOT, "commands/usage")).map(name => `commands/usage/${name}`)
           : []),
       ];
       for (const word of own)
