@@ -11,13 +11,15 @@ const TEXT = "swap — 1 GB, café’s 😀";
 const MIRROR = "mirror.invalid";
 const VENDOR_SCRIPTS = "/var/lib/cloud/instance/scripts/vendor";
 
-/** Its `bootcmd` does what an image may do: it brings a script that fails, and resets the machine ID. */
+/** Its `bootcmd` does what an image may do: it brings a script that fails, and resets the machine ID of a persistent journal. */
 const CLOUD_INIT = `#cloud-config
 write_files: [{ path: /etc/note, content: "${TEXT}" }]
 runcmd: ["echo ${TEXT} >>/etc/note"]
 bootcmd:
   - mkdir -p ${VENDOR_SCRIPTS} && install /bin/false ${VENDOR_SCRIPTS}/agent
+  - mkdir -p /var/log/journal && systemctl restart systemd-journald && journalctl --flush
   - systemd-id128 new >/run/new-id && mount --bind /run/new-id /etc/machine-id
+  - journalctl --quiet --lines 1 >/run/journal-at-boot || true
 `;
 
 export const FIRST_BOOT = ofItsOwnCluster(
@@ -29,6 +31,7 @@ export const FIRST_BOOT = ofItsOwnCluster(
 
     const node = world.node("manager-0");
     assert.equal(await must(world, node, "cat /etc/note"), TEXT + TEXT);
+    assert.equal(await must(world, node, "cat /run/journal-at-boot"), "");
     assert.match(
       await must(world, node, "journalctl --unit docker.service"),
       /Daemon has completed initialization/,
