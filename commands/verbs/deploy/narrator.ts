@@ -60,6 +60,8 @@ const PROGRESS_VERBS: Readonly<Record<string, string>> = {
   "import-replacement": "importing",
 };
 const MAX_LISTED_STEPS = 8;
+/** A step of a node's first boot with its error: see `relay_progress` in nodes-program/src/shared/host.sh. */
+const FIRST_BOOT_ERROR = /^the first boot is still .*: /;
 /**
  * These messages of Pulumi have no code, and arrive before the program can log `PHRASES`. So each is recognized
  * by either of two phrases, in case Pulumi masks a word in the other.
@@ -328,6 +330,9 @@ export class Narrator implements Listener {
       this.screen.verbatim(`  ${this.stacks.prefixOf(stack)}${line}`);
     // Skip planned changes, because a progress message reports each change when it happens.
     if (!message || message.kind === "plan") return;
+
+    // A terminal cuts the status line before the error.
+    if (FIRST_BOOT_ERROR.test(message.text)) this.screen.once(`  ${line}`);
 
     if (message.kind === "error" && message.source) this.onScriptError(urn, message);
     else if (message.kind === "note" || message.kind === "warning") this.runSummary.add(urn, message);

@@ -63,6 +63,16 @@ test.each([0, 1])("a script's error is printed once if Pulumi repeats it %i time
   );
 });
 
+test("the error of a first boot gets a line of its own, because a terminal cuts the status line", () => {
+  const urn = urnOf("digitalocean-swarm:index:Swarm$command:remote:Command", "swarm-bootstrap");
+  const progress = "manager-0: the first boot is still adding Docker's package repository";
+  const error = `${progress}, waiting: curl: (6) Could not resolve host: a.example`;
+  const narrator = new Narrator(new Screen(), false);
+  for (const line of [progress, error, progress, error])
+    narrator.onEvent(diagnostic("info", line, urn) as EngineEvent);
+  expect(printed).toBe(`  ${error}\n`);
+});
+
 test("a warning of the preview is not repeated by the script or by the program", () => {
   const screen = new Screen();
   const script = urnOf(SCRIPT, "shop-stack-deploy");
