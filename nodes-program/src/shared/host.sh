@@ -85,7 +85,8 @@ relay_progress() {
   ((SECONDS - RELAYED_AT >= RELAY_SECONDS)) || return 0
   RELAYED_AT=$SECONDS
   local progress error=''
-  progress=$(cat "$PROGRESS" 2>/dev/null) || true
+  # A private repository has its token in the login or the path of its URL.
+  progress=$(sed -E 's#://([^/ ]*@)?([^/ ]+)[^ ]*#://\2#g' "$PROGRESS" 2>/dev/null) || true
   progress=${progress:-waiting for cloud-init}
   # A step that has failed and is being retried already has its error.
   [[ $progress == *", waiting: "* ]] || error=$(output_of_step "$progress" | last_network_error)
@@ -105,10 +106,11 @@ output_of_step() {
   fi 2>/dev/null || true
 }
 
-# Prints only the error and its host name, because the rest of the output of the user's `cloudInit` may be secret.
+# Prints only the error and its next word, because the rest of the output of the user's `cloudInit` may be secret. So may the
+# name after "Could not resolve host:", because curl takes any stray argument for a host.
 last_network_error() {
-  local -r errors='Could not resolve( host| proxy)?|Temporary failure resolving|(Could not|Failed to|Unable to) connect to'
-  grep -aoE "($errors):? '?[[:alnum:].-]+'?" | tail -n 1 || true
+  local -r errors='Could not resolve|Temporary failure resolving|(Could not|Failed to|Unable to) connect to'
+  grep -aoE "($errors) '?[[:alnum:].-]+'?" | tail -n 1 || true
 }
 
 # Repeats the preparation's warnings, once.

@@ -88,11 +88,22 @@ describe("the wait for the first boot", () => {
     const earlier = `Could not resolve host: old.example\n2027-01-05T10:00:00Z ${step}\n`;
     const host = ours().write("state/progress", step).write("prepare.log", earlier);
     expect(await waitingFor(host)).toEqual([step]);
-    host.write(
-      "prepare.log",
-      `${earlier}SECRET curl: (6) Could not resolve host: a.example SECRET\nSECRET\n`,
-    );
-    expect(await waitingFor(host)).toEqual([`${step}: Could not resolve host: a.example`]);
+    host.write("prepare.log", `${earlier}SECRET curl: (7) Failed to connect to a.example SECRET\nSECRET\n`);
+    expect(await waitingFor(host)).toEqual([`${step}: Failed to connect to a.example`]);
+  });
+
+  test("relays no word that curl has taken for a host, as in `curl -H Authorization: $TOKEN`", async () => {
+    const step = "running the commands of `cloudInit`";
+    const host = ours()
+      .write("state/progress", step)
+      .write("prepare.log", "curl: (6) Could not resolve host: SECRET\n");
+    expect(await waitingFor(host)).toEqual([`${step}: Could not resolve host`]);
+  });
+
+  test("relays only the host of a URL, because a private repository has its token in the rest", async () => {
+    const failure = (url: string) => `installing, waiting: E: Failed to fetch ${url}  503  Unavailable`;
+    const host = ours().write("state/progress", failure("https://me:SECRET@a.example:8443/SECRET/InRelease"));
+    expect(await waitingFor(host)).toEqual([failure("https://a.example:8443")]);
   });
 
   test("relays a network error of cloud-init", async () => {
