@@ -21,10 +21,13 @@ const KEYS_BY_MODULE: Readonly<Record<string, RegExp>> = {
 };
 
 /** Returns the names of the modules that read the keys of a cloud-config. A name that is no module does no harm. */
-export function modulesOf(config: object): string[] {
+export function modulesOf(config: Readonly<Record<string, unknown>>): string[] {
   const keys = Object.keys(config)
     .map(key => key.replaceAll("-", "_"))
     .filter(key => /^\w+$/.test(key));
+  // This module also reads its key in each entry of `users`.
+  if (/"ssh[_-]import[_-]id":/.test(JSON.stringify(config.users ?? []))) keys.push("ssh_import_id");
+
   const others = Object.entries(KEYS_BY_MODULE).filter(([, pattern]) => keys.some(key => pattern.test(key)));
   return [...new Set([...keys, ...others.map(([module]) => module)])];
 }

@@ -21,7 +21,7 @@ const YAML = {
 } as const;
 const NON_JSON_TAG = /:(binary|omap|pairs|set|timestamp)$/;
 /**
- * The size limit for `cloudInit`. DigitalOcean accepts 64 KiB of user data, and this package needs up to 22 KiB of
+ * The size limit for `cloudInit`. DigitalOcean accepts 64 KiB of user data, and this package needs up to 23 KiB of
  * that.
  */
 const MAX_BYTES = 40 * 1024;

@@ -132,7 +132,7 @@ repeat_modules() {
 # The image's scripts get no second try, because they may not expect one.
 repeat_module_of_image() {
   [[ $1 != scripts* ]] && timeout 60 cloud-init single --name "$1" --frequency always && return
-  warn "cloud-init's module $1 failed at the first boot: ${2:0:300}. The module belongs to the droplet's image, and the node works without it (log: $CLOUD_LOG)"
+  warn "cloud-init's module $1 failed at the first boot: ${2:0:300}. The cluster does not need this module, so the node was prepared without it (log: $CLOUD_LOG)"
 }
 repeat_module() {
   # Update apt's package lists first, in case cloud-init failed to download them.

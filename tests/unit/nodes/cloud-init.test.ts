@@ -5,7 +5,7 @@ import { parse } from "yaml";
 
 import { mergeCloudConfigs, parseCloudInit } from "../../../components/nodes/cloud-init";
 import { parseDaemon } from "../../../components/nodes/daemon";
-import { userData } from "../../../components/nodes/user-data";
+import { type UserData, userData } from "../../../components/nodes/user-data";
 import { CLUSTER, faultsOf, makeCluster, ONE_NODE } from "../helpers/cluster";
 
 /** Parses a `cloudInit` text. A fault fails the test. */
@@ -13,7 +13,7 @@ const sound = (text: string) =>
   parseCloudInit(text, (reason, below = "") => {
     throw new Error(`cloudInit${below} ${reason}`);
   });
-const render = (text: string) =>
+const render = (text: string, more: Partial<UserData> = {}) =>
   userData({
     dockerVersion: "any",
     dockerMirror: "https://mirror.example",
@@ -24,6 +24,7 @@ const render = (text: string) =>
     user: "root",
     hostPrivateKey: "PRIVATE",
     hostPublicKey: "ssh-ed25519 AAAA",
+    ...more,
   });
 interface CloudConfig extends Record<string, unknown> {
   bootcmd: unknown[];
@@ -147,6 +148,8 @@ test.each([
   ["apt: {proxy: x}", "apt_configure"],
   ["ca-certs: {trusted: []}", "ca_certs"],
   ["timezone: UTC", "timezone"],
+  ["users: [default, {name: ann, ssh_import_id: ['gh:ann']}]", "ssh_import_id"],
+  ["users: [default, {name: ann, ssh-import-id: ['gh:ann']}]", "ssh_import_id"],
 ])("the node learns that `%s` asks for the module %s", (line, module) => {
   const [, modules = ""] = /ASKED_MODULES=([\w ]+)/.exec(render(`#cloud-config\n${line}\n`)) ?? [];
   expect(modules.split(" ")).toContain(module);
@@ -154,7 +157,9 @@ test.each([
 
 test("the largest script fits into the user data", () => {
   const text = `#!/bin/sh\n${"# x\n".repeat(8180)}`;
-  expect(Buffer.byteLength(render(text))).toBeLessThan(62 * 1024);
+  const largestNode = { volumes: ["data=swarm-db-0-data"], user: "deploy", hostPrivateKey: "k".repeat(420) };
+  // The last KiB is left for `daemon`.
+  expect(Buffer.byteLength(render(text, largestNode))).toBeLessThan(63 * 1024);
 });
 
 test("no error quotes `cloudInit`, which may be secret", () => {
