@@ -1,5 +1,5 @@
 /** The pools that releases have created without an `image` keep Ubuntu. preview.slow.test.ts shows that their droplets stay. */
-import type { Account } from "../../components/account/account";
+import { Account } from "../../components/account/account";
 import { ExistingCluster } from "../../components/account/existing-cluster";
 import { clusterIn } from "../../components/last-state/cluster";
 import { byUrn, type Exported, LastState } from "../../components/last-state/state";
@@ -8,7 +8,7 @@ import { keptStates } from "./kept-state";
 
 function imagesOf(resources: readonly Exported[]): string[] {
   const last = clusterIn(new LastState(byUrn(resources)), "swarm");
-  const found = new ExistingCluster("swarm", {} as Account, last, []);
+  const found = new ExistingCluster("swarm", new Account({}), last, []);
   return ["manager", "worker", "new"].map(name => defaultImageOf({ name, nodes: [] }, found));
 }
 

@@ -41,7 +41,7 @@ const SOFTWARE: Record<string, Edit> = {
 };
 const NODE: Record<string, Edit> = {
   size: ["s-2vcpu-4gb"],
-  image: ["debian-13-x64"],
+  image: ["debian-12-x64"],
   monitoring: [true],
   backups: [true],
   ipv6: [true],
@@ -187,7 +187,7 @@ const EDITS: Record<string, Edit> = {
   dockerMirror: ["https://mirror.example"],
   maintenance: ["spring"],
   "rollout.parallel": [2, { maintenance: "spring", "workers.web.count": 2 }],
-  securityUpdates: ["on"],
+  securityUpdates: ["off"],
   tags: [["office"]],
   project: [ID],
   ...below("timeouts", { ssh: [30], boot: [30], join: [30], drain: [30] }),
