@@ -3,7 +3,6 @@ import { Command } from "commander";
 
 import { withoutSecrets } from "../common/usage-errors";
 import { refuseTrailingStack, STACK_FLAG } from "./options";
-import { program } from "./program";
 
 type Verb = "exec" | "run";
 
@@ -17,11 +16,9 @@ export function parseRemoteCommand<Options extends object>(
   words: readonly string[],
   flags: readonly (readonly [string, string])[],
 ): { options: Options; command: string[] } {
-  const declared = program.commands.find(command => command.name() === verb);
-  const parser = new Command()
+  const parser = new Command(`digitalocean-swarm ${verb} <name>`)
     .exitOverride()
     .configureOutput({ outputError: (text, write) => write(withoutSecrets(text)) })
-    .configureHelp({ formatHelp: () => declared?.helpInformation() ?? "" })
     .passThroughOptions()
     .argument("[command...]");
   for (const flag of [STACK_FLAG, ...flags]) parser.option(...flag);
