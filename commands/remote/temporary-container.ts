@@ -35,7 +35,8 @@ export async function runInContainer(
       `nothing was run, because the service's node ${started.node} is not in Pulumi's state; run \`digitalocean-swarm status\``,
     );
 
-  const entrypoint = started.entrypoint ? ["given", ...started.entrypoint.filter(isWord)] : ["image"];
+  const given = started.entrypoint?.filter(isWord);
+  const entrypoint = given ? ["given", String(given.length), ...given] : ["image"];
   const args = [started.container, stdinFlag(), ...entrypoint, ...command];
   const status = await ssh.attach(node.name, ["bash", "--norc", "-c", SCRIPT, "run", ...args], hasTerminal());
 
