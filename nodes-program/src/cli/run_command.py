@@ -113,7 +113,7 @@ def await_start(service_id: str, node: Node) -> Task:
 def interruption_of(task: Optional[Task], node: Node) -> str:
     """Returns why the container no longer runs, or an empty string if it runs."""
     if not task or task.desired_state is State.REMOVE:
-        return "its service was removed"
+        return "a restore of its data, the removal of its stack, or `docker service rm` has removed it"
     if task.is_running:
         return ""
     return task.error or f"{node.title} was drained, restarted or lost"

@@ -272,8 +272,13 @@ class ServiceSpec:
 
     @property
     def is_run(self) -> bool:
-        """Whether the service is the temporary service for one run of a job."""
+        """Whether the service is the temporary service for one run of a job or of a command."""
         return RUN_LABEL in self.labels
+
+    @property
+    def is_command(self) -> bool:
+        """Whether the service is the temporary service of `run SERVICE COMMAND`."""
+        return self.is_run and not self.label(RUN_LABEL)
 
     @property
     def is_helper(self) -> bool:

@@ -39,7 +39,12 @@ def reasons_not_to_stop(swarm: Swarm, group: Group) -> Iterator[str]:
         name, tasks = service.name, service.live_tasks
         is_half_done = bool(tasks) and any(task.state is State.COMPLETE for task in service.replicas)
         is_one_off = service.lifecycle is Lifecycle.ONE_OFF
-        if unfinished_tasks(swarm, service) or (is_one_off and is_half_done):
+        if service.spec.is_command:
+            yield (
+                f"a command of `run` uses the data in {name}, and would be killed. Wait until the command has"
+                f" ended, or end it with `docker service rm {name}` on a manager"
+            )
+        elif unfinished_tasks(swarm, service) or (is_one_off and is_half_done):
             yield (
                 f"{name} is a one-off that is still running, and it would be killed. Wait until"
                 f" `docker service ps {name}` on a manager shows that it has completed"

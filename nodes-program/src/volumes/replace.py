@@ -4,10 +4,12 @@ import time
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 
 from backups.leases import inodes_on_nodes, leased
 from backups.space import shortage_message
 from cli.dialog import COMMAND, Refusal, begin_changes, expect, reply
+from client.state import remove
 from data.abandoned import unmark_copies
 from data.inventory import Inventory, take_inventory
 from data.pins import pin_services
@@ -21,6 +23,7 @@ from release.attempt import is_rejected
 from release.history import read_releases
 from release.record import pre_start_of
 from shared.engine import Json
+from shared.progress import retry
 from shared.service_labels import PRE_START_LABEL
 from shared.swarm import membership_lock
 from volumes import preflight
@@ -46,6 +49,8 @@ class Users:
     tied: Sequence[Service]
     # The others, which only get new tasks afterwards.
     readers: Sequence[Service]
+    # Those of `run SERVICE COMMAND`, which are removed. A forgotten console must not block a restore.
+    commands: Sequence[Service]
 
 
 def users_on(swarm: Swarm, node: Node, names: Sequence[str]) -> Users:
@@ -69,6 +74,7 @@ def users_on(swarm: Swarm, node: Node, names: Sequence[str]) -> Users:
         for name in copy_ids
         for user in users_of(swarm, node, name)
         if name in user.spec.pins or (name in user.spec.data and user.live_tasks)
+        if not user.spec.is_command
     }
 
     running = [
@@ -82,7 +88,13 @@ def users_on(swarm: Swarm, node: Node, names: Sequence[str]) -> Users:
     readers = [
         service for service in running if service not in tied and service.name not in stopped_by_labels
     ]
-    return Users(Group(node, copy_ids, list(stopped_by_labels.values())), tied, readers)
+    commands = [
+        service
+        for service in swarm.services.values()
+        if service.spec.is_command and any(map(is_affected, service.spec.mounted))
+        if any(task.node_id == node.id for task in service.tasks)
+    ]
+    return Users(Group(node, copy_ids, list(stopped_by_labels.values())), tied, readers, commands)
 
 
 def reasons_not_to_swap(swarm: Swarm, users: Users, names: Sequence[str]) -> Iterator[str]:
@@ -97,7 +109,8 @@ def reasons_not_to_swap(swarm: Swarm, users: Users, names: Sequence[str]) -> Ite
                 " backup under another name"
             )
             return
-    yield from preflight.stopped_copy_errors(replace(group, services=[*group.services, *users.tied]), disk)
+    stopped = [*group.services, *users.tied, *users.commands]
+    yield from preflight.stopped_copy_errors(replace(group, services=stopped), disk)
 
 
 def checked_users(swarm: Swarm, places: Places) -> list[Users]:
@@ -194,12 +207,7 @@ def stop_for_swap(places: Places) -> None:
         note_folders(lease, {group.node: names for group, names in zip(groups, places.values())})
 
         with leased(COMMAND, lease):
-            reply(
-                {
-                    users.group.node.hostname: stop_services(inventory, users.group, users.tied)
-                    for users in users_per_node
-                }
-            )
+            reply({users.group.node.hostname: stop_users(inventory, users) for users in users_per_node})
             await_swap(lease)
             # All data is replaced, so the locks of an earlier, interrupted restore end too.
             lease.replaced = {}
@@ -209,6 +217,14 @@ def stop_for_swap(places: Places) -> None:
         for group, names in zip(groups, places.values()):
             label_restored_copies(inventory, group.node, names)
             unmark_copies(COMMAND, group.node, names)
+
+
+def stop_users(inventory: Inventory, users: Users) -> Json:
+    """Stops the services and ends the commands. Returns the message of `stop_services`, with the commands."""
+    message = stop_services(inventory, users.group, users.tied)
+    for command in users.commands:
+        retry(COMMAND, partial(remove, "services", command.id))
+    return {**message, "stopped": [*message["stopped"], *(command.name for command in users.commands)]}
 
 
 def note_folders(lease: Lease, replaced: Mapping[Node, Sequence[str]]) -> None:

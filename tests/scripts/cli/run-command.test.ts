@@ -8,8 +8,10 @@ import { sessionOn } from "../helpers/fake-session";
 import { deploy } from "../helpers/fake-stacks";
 import { expectRefusal } from "../helpers/refusal";
 import { released, type Shop, web, withMigrations } from "../helpers/released-stack";
+import { talk } from "../helpers/talk";
 
 const CONNECTED_TO = "digitalocean-swarm.connected-to";
+const REMOVED = "a restore of its data, the removal of its stack, or `docker service rm` has removed it";
 const REQUEST = { action: "run-command", name: "shop_web" } as const;
 
 const runsOf = ({ specs }: Shop) =>
@@ -125,7 +127,53 @@ test("the last reply says what has stopped the container", async () => {
   const shop = await released(web(1));
   await duringRun(shop, async manager => {
     for (const { Name } of runsOf(shop)) shop.specs.remove(Name);
-    expect(await manager.response("done")).toEqual({ interruption: "its service was removed" });
+    expect(await manager.response("done")).toEqual({ interruption: REMOVED });
+  });
+});
+
+/** Returns the name of the run's service and the hostname of its node, whose disk then reports it as a writer. */
+function asWriter(shop: Shop): { name: string; hostname: string } {
+  const name = runsOf(shop)[0]?.Name ?? "";
+  const hostname = `host-${shop.specs.placesOf(name).join()}`;
+  const disk = { content: "files", containers: [{ name: "run", service: name, writes: true }] };
+  shop.host.write("disks.json", JSON.stringify({ [hostname]: disk }));
+  return { name, hostname };
+}
+
+test.each(["replicated", "global"])("a restore ends a command on the data of a %s service", async mode => {
+  const shop = await released(web(1, { volumes: ["files:/files"], deploy: { mode } }));
+  await duringRun(shop, async manager => {
+    const { name, hostname } = asWriter(shop);
+    const restore = (volume: string) =>
+      talk(shop.host, { action: "stop-for-swap", places: { [hostname]: [volume] } }, "done");
+
+    const { code, stderr, answers } = await restore("shop_files");
+    expect({ code, stderr }).toMatchObject({ code: 0 });
+    expect(answers[0]).toMatchObject({ [hostname]: { stopped: ["shop_web", name] } });
+    expect(runsOf(shop)).toEqual([]);
+    expect(await manager.response("done")).toEqual({ interruption: REMOVED });
+  });
+});
+
+test("a restore of other data leaves a command alone, and an export says how to end it", async () => {
+  const shop = await released(web(1, { volumes: ["files:/files"] }));
+  await duringRun(shop, async () => {
+    const places = {
+      "host-web-0": ["shop_rows"],
+      "host-web-1": ["shop_rows"],
+      "host-manager-0": ["shop_rows"],
+    };
+    expect(await talk(shop.host, { action: "stop-for-swap", places }, "done")).toMatchObject({ code: 0 });
+
+    const { name } = asWriter(shop);
+    const { stderr } = await talk(shop.host, {
+      action: "export",
+      name: "shop_files",
+      source: "",
+      stop: true,
+    });
+    expect(stderr).toMatch(new RegExp(`a command of \`run\` .* \`docker service rm ${name}\``));
+    expect(runsOf(shop)).toHaveLength(1);
   });
 });
 
