@@ -6,9 +6,10 @@ import { isInside } from "../../../../components/applications/stack/compose/tran
 import { valuesOfLabel } from "../../../../components/applications/stack/compose/translate/labels";
 import type { Draft } from "../draft/draft";
 import type { Suggestion } from "../draft/suggestion";
-import type { ServiceView } from "../draft/view";
+import type { ServiceView, View } from "../draft/view";
 import { textOf } from "../local-files";
 import { startScriptOf } from "./commands";
+import { hasPorts, isBackgroundService } from "./workers";
 
 export const ASSETS_LABEL = "digitalocean-swarm.assets";
 
@@ -48,14 +49,14 @@ const BUNDLERS: readonly Bundler[] = [
 const WEB_SERVER = /\b(server?|start|puma|unicorn|falcon|passenger|thrust|nginx|caddy)\b/;
 /** The label makes the folder read-only, so it does not suit a service that starts with such a command. */
 const CHANGES_FILES = /\b(assets:precompile|chown|chmod|sed|envsubst|cp|rsync)\b/;
+/** nginx's image runs the scripts in this folder, which often write settings into the built scripts. */
+const NGINX_START_SCRIPTS = "/docker-entrypoint.d";
 
 export function* assetFolders({ view }: Draft): Generator<Suggestion> {
-  for (const service of view.services.filter(mayServeBuiltAssets)) {
-    const { name, keys, declared } = service;
+  for (const service of view.services.filter(other => mayServeBuiltAssets(other, view))) {
+    const { name, keys } = service;
     const overlapsMount = (folder: string) =>
-      (declared.volumes ?? []).some(
-        ({ target = "" }) => isInside(folder, target) || isInside(target, folder),
-      );
+      mountTargetsOf(service).some(target => isInside(folder, target) || isInside(target, folder));
     const folder = builtFolderOf(service);
     if (!folder || overlapsMount(folder)) continue;
 
@@ -69,19 +70,35 @@ export function* assetFolders({ view }: Draft): Generator<Suggestion> {
 }
 
 /** A background service often has the image of the site, with another command and without ports. */
-function mayServeBuiltAssets(service: ServiceView): boolean {
-  const { keys, declared, written } = service;
+function mayServeBuiltAssets(service: ServiceView, view: View): boolean {
+  const { keys, declared } = service;
   const command = [declared.command ?? []].flat().join(" ");
-  const hasPorts = ["ports", "expose", "x-ports"].some(key => key in written);
-  const startScript = startScriptOf(service);
+  const mayBeSite = (!command || WEB_SERVER.test(command)) && !isBackgroundService(service, view);
   return (
     keys[0] === "services" &&
-    (hasPorts || !command || WEB_SERVER.test(command)) &&
-    !CHANGES_FILES.test(startScript) &&
-    !NODE_BUILD.test(startScript) &&
+    (hasPorts(service) || mayBeSite) &&
+    !mayChangeFilesAtStart(service) &&
     valuesOfLabel(declared, "assets").length === 0
   );
 }
+
+function mayChangeFilesAtStart(service: ServiceView): boolean {
+  const { copies = [], runs = [] } = service.stage ?? {};
+  const paths = [
+    ...copies.map(({ to }) => to),
+    ...runs.flatMap(({ words }) => words),
+    ...mountTargetsOf(service),
+  ];
+  const startScript = startScriptOf(service);
+  return (
+    CHANGES_FILES.test(startScript) ||
+    NODE_BUILD.test(startScript) ||
+    paths.some(text => text.includes(NGINX_START_SCRIPTS))
+  );
+}
+
+const mountTargetsOf = ({ declared: { volumes = [], configs = [], secrets = [] } }: ServiceView): string[] =>
+  [...volumes, ...configs, ...secrets].flatMap(({ target }) => target ?? []);
 
 /** Returns the path in a service's image at which the built assets end up, if a bundler is recognized. */
 function builtFolderOf({ build, stage }: ServiceView): string | undefined {

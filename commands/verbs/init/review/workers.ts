@@ -61,11 +61,11 @@ export function* gracePeriods({ view }: Draft): Generator<Suggestion> {
 const programIn = (text: string): WorkerProgram | undefined =>
   WORKER_PROGRAMS.find(({ start }) => startsProgram(text, start));
 
-const hasPorts = ({ written }: ServiceView): boolean =>
+export const hasPorts = ({ written }: ServiceView): boolean =>
   Boolean(written.ports ?? written.expose ?? written["x-ports"]);
 
 /** Returns whether a service keeps running, and works on something other than requests. */
-function isBackgroundService(service: ServiceView, { services, compose }: View): boolean {
+export function isBackgroundService(service: ServiceView, { services, compose }: View): boolean {
   const { name, keys, declared, build } = service;
   const line = startLineOf(service);
   if (keys[0] === "jobs" || compose.release[name]?.lifecycle === "one-off") return false;

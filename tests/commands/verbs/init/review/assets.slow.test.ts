@@ -33,17 +33,36 @@ test.each<[string, Contents]>([
   ["/srv/.next/static", { Dockerfile: NEXT, "next.config.mjs": "export default {}" }],
   ["/html/assets", { ...VITE, "vite.config.ts": "export default {}" }],
 ])("the site gets the label for %s, and its worker does not", async (folder, files) => {
-  const worker = "worker: { build: ., command: bundle exec sidekiq },";
-  expect(await proposals(files, built("", worker))).toEqual({ web: folder });
+  const workers = [
+    "worker: { build: ., command: bundle exec sidekiq },",
+    "mail: { build: ., command: bundle exec good_job start },",
+    "exports: { build: ., entrypoint: bin/jobs },",
+  ];
+  expect(await proposals(files, built("", workers.join(" ")))).toEqual({ web: folder });
 });
 
 test.each<[string, Contents, string]>([
   ["the build has no known bundler", { Dockerfile: NEXT }, ""],
   ["the bundler has another folder", { ...VITE, "vite.config.ts": "build: { assetsDir: 'js' }" }, ""],
   ["the service compiles at its start", { Dockerfile: RAILS }, "command: bin/rails assets:precompile server"],
+  [
+    "nginx runs a script at its start",
+    {
+      ...VITE,
+      Dockerfile: `${VITE.Dockerfile}\nCOPY env.sh /docker-entrypoint.d/`,
+      "env.sh": "sed -i s/API_URL/$API_URL/ /html/assets/*.js",
+      "vite.config.ts": "export default {}",
+    },
+    "",
+  ],
 ])("no label is proposed if %s", async (_, files, keys) =>
   expect(await proposals(files, built(keys))).toEqual({}),
 );
+
+test("no label is proposed if a config is mounted in the folder", async () => {
+  const site = built("configs: [{ source: env, target: /rails/public/assets/env.js }]");
+  expect(await proposals({ Dockerfile: RAILS }, `${site}configs: { env: { content: x } }`)).toEqual({});
+});
 
 test("the user's own label stays", async () => {
   const compose = built("deploy: { labels: { digitalocean-swarm.assets: /rails/public } }");
