@@ -21,6 +21,7 @@ from model.assets import ASSETS_OF_LABEL, asset_mount, is_asset_volume
 from shared.engine import EngineError, ask
 
 NOT_FOUND, IN_USE = 404, 409
+LIST_FILE = "borrowed.json"
 # A volume keeps the files of this many other versions, so that failed releases do not pile up in it.
 MOST_VERSIONS = 3
 # A deployment fills a volume before its `pre_start` hooks, so a container may mount the volume much later.
@@ -67,7 +68,7 @@ class AssetVolume:
         """Reads which files belong to the volume's image, and which files are borrowed."""
         self.name = name
         self.root = Path(mountpoint)
-        self.list_file = self.root.with_name("borrowed.json")
+        self.list_file = self.root.with_name(LIST_FILE)
         # The borrowed paths by the name of their volume, the most recent volume last.
         self.borrowed = self.read_list()
         self.own = set(files_in(self.root)) - self.borrowed_paths()
@@ -177,7 +178,11 @@ def exchange_files(folders: Sequence[Folder]) -> Gaps:
 def filled_volume(folder: Folder, name: str) -> Optional[AssetVolume]:
     """Returns a volume once Docker has filled it, or None if that needs an image that this node lacks."""
     with suppress(FileNotFoundError):
-        if os.listdir(mountpoint := mountpoint_of(name)):
+        mountpoint = mountpoint_of(name)
+        # A volume without a list or a container may be incomplete, as after a reboot during its filling.
+        if not Path(mountpoint).with_name(LIST_FILE).exists():
+            remove(name)
+        if os.listdir(mountpoint):
             return AssetVolume(name, mountpoint)
 
     mount = asset_mount(folder.service, name, folder.path)

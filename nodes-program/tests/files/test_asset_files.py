@@ -59,6 +59,8 @@ class Engine:
         if not name:
             unused = set(os.listdir(self.root / "volumes")) - self.mounted
             return {"Volumes": list(map(self.describe, unused))}
+        if method == "DELETE" and name in self.mounted:
+            raise EngineError(409, "volume is in use")
         return self.describe(name) if method == "GET" else shutil.rmtree(self.root / "volumes" / name)
 
 
@@ -172,3 +174,17 @@ def test_a_volume_that_is_filled_in_part_is_removed(engine):
     with pytest.raises(EngineError, match="no space"):
         exchange("a")
     assert engine.volumes() == []
+
+
+@pytest.mark.parametrize(("is_mounted", "files"), [(False, {"a.css", "a.js"}), (True, {"a.css"})])
+def test_a_volume_whose_filling_was_interrupted_is_filled_again_unless_it_is_mounted(
+    engine, is_mounted, files
+):
+    engine.build("a", "a.css", "a.js")
+    engine.data("a").mkdir(parents=True)
+    (engine.data("a") / "a.css").write_text("a")
+    if is_mounted:
+        engine.mounted.add(name_of("a"))
+
+    assert exchange("a") == Gaps([], [])
+    assert engine.files("a").keys() == files
