@@ -37,7 +37,7 @@ from deploy.apply.stages import Goal, Stages
 from deploy.inspect.urls import Urls
 from deploy.model.facts import Facts, ImageConfig
 from deploy.plan.networks import unused_networks
-from deploy.plan.operations import Kind, Plan
+from deploy.plan.operations import Kind, Plan, with_dependencies
 from deploy.plan.owners import new_owners
 from deploy.verify.assets import AssetCheck
 from deploy.verify.hidden_files import HiddenFiles
@@ -193,12 +193,18 @@ class Deployment:
         held_back = self.stages.held_back()
         errors = self.check_routes() or self.check_pages()
 
-        # A service without a port can be a backend after all, through a socket in a shared volume.
+        # A service without a port can be a backend after all, through a socket in a shared volume, unless the
+        # compose file starts it after the site.
         fronts = [
             *(route.service for route in self.route_check.failed),
             *self.status_check.fronts_without_backend,
         ]
-        backends = {service.name for front in fronts for service in possible_backends(self.plan, front)}
+        backends = {
+            service.name
+            for front in fronts
+            for service in possible_backends(self.plan, front)
+            if front not in with_dependencies([service.name], self.plan.services)
+        }
         if held_back & backends:
             self.route_check.failed = []
             self.status_check.failed = {}

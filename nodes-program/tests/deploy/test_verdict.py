@@ -1,5 +1,7 @@
 """When a release judges its URLs, and in which order it restores its services."""
 
+from itertools import count
+
 import pytest
 from helpers.cluster import APPLICATION, service
 from helpers.timed_release import TimedRelease, version_of
@@ -139,6 +141,16 @@ def test_a_site_may_fail_until_a_backend_without_a_port_is_updated(monkeypatch, 
     assert TimedRelease(monkeypatch, services, needs_new("app", status), {("app", 1): JOB}).run() == ""
 
 
+def test_a_worker_that_depends_on_the_site_is_not_taken_for_its_missing_backend(monkeypatch):
+    def respond(_, task):
+        return 503 if version_of(task) == 2 else 200
+
+    services = {"web": site("uploads"), "worker": server("uploads", order="stop-first")}
+    release = TimedRelease(monkeypatch, services, respond, {("worker", 1): JOB}, needs=AFTER_WEB)
+    assert "The stack was rolled back" in release.run()
+    assert release.broken_seconds < JOB
+
+
 def test_each_replica_gets_its_time_to_warm_up(monkeypatch):
     def respond(release, task):
         return 500 if task.id in release.since and release.now < release.since[task.id] + 1 + 8 else 200
@@ -154,6 +166,21 @@ def test_a_worker_that_starts_after_the_verdict_can_still_fail_the_release(monke
     services = {"web": site("uploads"), "worker": server("uploads", order="stop-first"), "mailer": server()}
     drains = {("worker", 1): 40, ("mailer", 1): JOB}
     assert_rolled_back_in_time(TimedRelease(monkeypatch, services, respond, drains))
+
+
+@pytest.mark.parametrize("breaks", [False, True])
+def test_a_url_that_has_failed_only_sometimes_is_judged_again_after_a_late_worker(monkeypatch, breaks):
+    requests = count()
+
+    def respond(release, task):
+        if breaks and release.versions("worker") == {2}:
+            return 500
+        return 500 if version_of(task) == 2 and next(requests) % 3 == 0 else 200
+
+    services = {"web": site("uploads"), "worker": server("uploads", order="stop-first")}
+    release = TimedRelease(monkeypatch, services, respond, {("worker", 1): JOB})
+    error = release.run()
+    assert "The stack was rolled back" in error if breaks else (error, release.now) == ("", JOB + 1 + 5)
 
 
 @pytest.mark.parametrize(("order", "seconds"), [("start-first", 1 + JOB), ("stop-first", JOB + 1 + 5)])

@@ -59,7 +59,7 @@ class StatusCheck:
         self.recorded = recorded
         self.is_strict = urls.request.readiness_check
         self.responding: Sequence[Url] = []
-        # The URLs that have been found to fail only sometimes. A later check does not wait for them again.
+        # The URLs that have failed only sometimes. A later check waits for them only if they always fail.
         self.unreliable: set[Url] = set()
         self.downtime = Downtime()
 
@@ -126,8 +126,11 @@ class StatusCheck:
             if not self.excuse(url.text, url.service)
         ]
         self.responding = urls
-        reliable = [url for url in urls if url not in self.unreliable]
-        return self.check(monitor, reliable, poll, "but it worked before this release")
+        awaited = [url for url in urls if url not in self.unreliable or self.always_fails(url)]
+        return self.check(monitor, awaited, poll, "but it worked before this release")
+
+    def always_fails(self, url: Url) -> bool:
+        return all(self.fails(url, page) for page in samples(url.visit, MORE_SAMPLES))
 
     @property
     def fronts_without_backend(self) -> list[str]:
@@ -245,8 +248,7 @@ class StatusCheck:
             replica fails too, although it has had its time."""
             short, long = for_first_task(url, page.status), for_last_task(url, page.status)
             is_overdue = short < long and short <= time.monotonic() - start
-            pages = samples(url.visit, MORE_SAMPLES)
-            return short if is_overdue and all(self.fails(url, page) for page in pages) else long
+            return short if is_overdue and self.always_fails(url) else long
 
         self.failed = self.await_pages(urls, timeout, poll)
 
