@@ -49,6 +49,7 @@ export interface EngineService {
   readonly ID: string;
   readonly CreatedAt?: string;
   readonly UpdatedAt?: string;
+  readonly UpdateStatus?: { readonly State?: string };
   readonly Spec: {
     readonly Name: string;
     readonly Labels?: Readonly<Record<string, string>> | null;

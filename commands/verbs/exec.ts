@@ -75,7 +75,8 @@ export function whyStopped(before: EngineService, container: string, swarm: Serv
   const { Name } = before.Spec;
   const after = swarm.services.find(({ ID }) => ID === before.ID);
   if (!after) return `the command was ended, because ${Name} was removed`;
-  if (after.UpdatedAt === before.UpdatedAt)
+  const wasUpdating = ["updating", "rollback_started"].includes(before.UpdateStatus?.State ?? "");
+  if (after.UpdatedAt === before.UpdatedAt && !wasUpdating)
     return `the command was ended, because its container has stopped; \`digitalocean-swarm logs ${Name}\` may say why`;
   return `the command was ended, because a release, a rollback or a restart of ${Name} has stopped its container. \`digitalocean-swarm run ${Name} COMMAND\` uses a container that releases leave alone`;
 }

@@ -74,3 +74,12 @@ test("a killed `exec` blames a release only if its container has stopped and its
   expect(whyStopped(web, "old", view)).toMatch(/because its container has stopped/);
   expect(whyStopped(web, "old", { ...view, services: [] })).toMatch(/shop_web was removed/);
 });
+
+test.each([
+  ["updating", /a release/],
+  ["rollback_started", /a release/],
+  ["completed", /its container has stopped/],
+])("an `exec` that began while an update was %s names the cause", (State, cause) => {
+  const web = { ...findService(view, "shop_web"), UpdateStatus: { State } };
+  expect(whyStopped(web, "old", { ...view, services: [web] })).toMatch(cause);
+});
