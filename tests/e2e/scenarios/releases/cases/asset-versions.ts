@@ -54,15 +54,21 @@ function visitorOf({ name, address, ca }: Site): () => Promise<string> {
   };
 }
 
-/** Asserts that each node runs one task of a version, which has exactly the files of these other versions. */
+/** Asserts that both tasks run a version, and have exactly the files of these other versions. */
 async function assertFiles(stack: DirectStack, version: number, others: readonly number[]): Promise<void> {
-  const hosts = (await stack.containers("web")).map(({ hostname }) => hostname);
-  assert.equal(new Set(hosts).size, NODES.length);
-
   const styles = [version, ...others].sort().map(number => `app-${number}.css`);
   const expected = `${version} app-${version}.css app-${version}.js ${styles.join(" ")}`;
   const listing = "cd /site/assets; echo $(cat robots.txt .manifest.json .sprockets-*) *.css";
+  // A rollback does not wait until the replaced tasks have stopped.
+  await stack.world.eventually(60, "two tasks", async () =>
+    assert.equal((await stack.containers("web")).length, 2),
+  );
   assert.deepEqual(await stack.execInAll("web", listing), [expected, expected]);
+}
+
+async function assertOnBothNodes(stack: DirectStack): Promise<void> {
+  const hosts = (await stack.containers("web")).map(({ hostname }) => hostname);
+  assert.equal(new Set(hosts).size, NODES.length);
 }
 
 /** @param server - The address of a registry that needs a login. */
@@ -99,10 +105,12 @@ export async function assetVersions(stack: DirectStack, server: string): Promise
     `docker service update --quiet --replicas 2 --constraint-rm '${onManager.placement.constraints[0]}' ${name}_web`,
   );
   await assertFiles(stack, 1, []);
+  await assertOnBothNodes(stack);
   await world.eventually(90, "the site", visitorOf(site));
 
   await visited("a release", () => stack.deploy(file(2), args));
   await assertFiles(stack, 2, [1]);
+  await assertOnBothNodes(stack);
 
   const broken = { worker: sleeper({ command: "false", restart: "always", depends_on: ["web"] }) };
   await visited("a failed release", () => stack.fails(file(3, undefined, broken), args));
