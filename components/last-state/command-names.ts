@@ -11,7 +11,7 @@ export const COMMAND_NAMES = {
   placement: "record-placement",
   protection: "record-protection",
   tokens: "read-tokens",
-  unlockKey: "read-unlock-key",
+  unlockKey: "read-autolock-key",
   volumeBackups: "backup-timer",
 } as const;
 

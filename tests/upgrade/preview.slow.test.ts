@@ -25,7 +25,7 @@ const RUNS_LATER = [
   ...["ca-rotation", "manager-token-rotated", "worker-token-rotated"],
 ];
 /** The Commands that may be replaced, which only read. No pool is reconciled, because one of its nodes may be off. */
-const RUNS_ANEW = ["read-unlock-key", "read-tokens"];
+const RUNS_ANEW = ["read-autolock-key", "read-tokens"];
 /** The Commands that point the nodes' timers to the new scripts, and the copies that they need. */
 const TIMERS = [...NODES, "db-0"].flatMap(node =>
   ["alerts", "backup-timer", "scripts"].map(name => `${node}-${name}`),
@@ -181,7 +181,7 @@ test("an upgrade that was interrupted after it has renamed one Command runs none
 
   const { same } = await preview(JSON.parse(halfRenamed) as KeptState);
   expect(same).toEqual(
-    expect.arrayContaining(["record-placement", "record-protection", "read-tokens", "read-unlock-key"]),
+    expect.arrayContaining(["record-placement", "record-protection", "read-tokens", "read-autolock-key"]),
   );
 });
 

@@ -177,7 +177,7 @@ function fixedOutputs(type: string, name: string, given: Values, options: MockOp
 
 function fixedStdout(name: string, stdout: string, { bootstrapped, bornAt, bornOn }: MockOptions): string {
   if (name.endsWith("-read-tokens")) return stdout && JSON.stringify(SECOND_TOKENS);
-  if (name.endsWith("-unlock-key")) return "SWMKEY-1-demo";
+  if (name.endsWith("-read-autolock-key")) return "SWMKEY-1-demo";
   if (!/-bootstrap(-g\d+)?$/.test(name)) return stdout;
 
   const report = JSON.parse(stdout) as Values;

@@ -1,4 +1,4 @@
-import { currentNameOf } from "../../../components/last-state/command-names";
+import { COMMAND_NAMES, currentNameOf } from "../../../components/last-state/command-names";
 import { lastSwarm } from "../../../components/last-state/swarm";
 import { EDITS, programOf, type Settings, SMALL } from "../helpers/edits";
 import { VOLUME_BACKUPS } from "../helpers/invalid-arguments/backup-cases";
@@ -12,7 +12,7 @@ const STORED_NAMES = {
   "demo-record-protection": "demo-delete-data",
   "demo-record-placement": "demo-data",
   "demo-read-tokens": "demo-rotation",
-  "demo-read-unlock-key": "demo-unlock-key",
+  "demo-read-autolock-key": "demo-unlock-key",
   "demo-manager-0-backup-timer": "demo-manager-0-volume-backups",
   "demo-web-0-backup-timer": "demo-web-0-volume-backups",
 };
@@ -82,6 +82,13 @@ test("each old name leads to today's name, and other names stay", () => {
   expect(others.map(currentNameOf)).toEqual(others);
 });
 
+// Otherwise a Command of the cluster `db` would have the alias of a Command of a cluster such as `db-read`.
+test("no new name is the old name of a Command of a cluster with a longer name", () => {
+  const oldEndings = Object.values(STORED_NAMES).map(name => name.slice("demo".length));
+  const clashes = Object.values(COMMAND_NAMES).filter(name => oldEndings.some(old => name.endsWith(old)));
+  expect(clashes).toEqual([]);
+});
+
 test("no Command that runs a script at its deletion was renamed", async () => {
   const { resources } = await runUpdate(programOf(SETTINGS));
   const actAtDeletion = resources.filter(({ type, inputs }) => type === COMMAND && inputs.delete);
@@ -113,8 +120,8 @@ test.each([
       .map(({ name }) => name)
       .filter(name => !kept.includes(name));
     expect(names).not.toEqual([]);
-    expect(names.filter(name => /data|volume|backups|rotat|(?<!read-)(token|unlock-key)/.test(name))).toEqual(
-      [],
-    );
+    expect(
+      names.filter(name => /data|volume|backups|rotat|(?<!read-)(token|unlock-key|autolock-key)/.test(name)),
+    ).toEqual([]);
   },
 );

@@ -32,10 +32,10 @@ describe("the unlock key", () => {
       { swarm: { autolock: true, unlockKeyRotation: 3 } },
       { slow: ["demo-manager-reconcile"] },
     );
-    const read = world.get("demo-read-unlock-key");
+    const read = world.get("demo-read-autolock-key");
     expect(read.started).toBeGreaterThan(world.get("demo-manager-reconcile").finished);
     expect(read.inputs).toMatchObject({ logging: "none" });
-    expect(sentTo(world, "demo-read-unlock-key").ROTATION).toBe("3");
+    expect(sentTo(world, "demo-read-autolock-key").ROTATION).toBe("3");
     expect(read.additionalSecretOutputs).toContain("stdout");
     if (!world.cluster.unlockKey) throw new Error("there is no output");
     expect(await valueOf(world.cluster.unlockKey)).toBe("SWMKEY-1-demo");

@@ -62,7 +62,7 @@ test.each(CHANGES)(
 
 test("the unlock key is read again with every change of the managers: turning autolock off and on makes a new key", async () => {
   const world = await sharedCluster({ swarm: { autolock: true } });
-  expect(world.get("demo-read-unlock-key").inputs.triggers).toEqual(["demo-manager-reconcile-id", "0"]);
+  expect(world.get("demo-read-autolock-key").inputs.triggers).toEqual(["demo-manager-reconcile-id", "0"]);
 });
 
 test("a note runs nothing, and keeps secrets secret", async () => {

@@ -99,7 +99,7 @@ test("nodes leave through the control endpoint; the rest dials the node itself o
     "record-placement": FIRST,
     "record-protection": FIRST,
     "read-tokens": FIRST,
-    "read-unlock-key": CONTROL,
+    "read-autolock-key": CONTROL,
     "manager-0-join": FIRST,
     "manager-reconcile": FIRST,
     "manager-0-leave": CONTROL,
