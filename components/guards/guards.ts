@@ -8,6 +8,7 @@ import { checkSameName } from "../account/checks";
 import { ExistingCluster } from "../account/existing-cluster";
 import { log } from "../common/log";
 import { stackChecks } from "../common/run";
+import { refuseExclusionsWhileRenaming } from "../last-state/exclusions";
 import { lastCluster } from "../last-state/last-cluster";
 import { lastSwarm } from "../last-state/swarm";
 import type { MissingVolume } from "../nodes/missing-volumes";
@@ -49,6 +50,7 @@ export async function runPreflightChecks(
     lastSwarm(name),
     account.droplets(),
     refuseNewerState(),
+    refuseExclusionsWhileRenaming(),
     noteNewToken(),
   ]);
 

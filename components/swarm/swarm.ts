@@ -7,6 +7,7 @@ import { sortUnknownKeys } from "../common/misplaced";
 import { Reader } from "../common/reader";
 import { orLastValue } from "../common/skipped";
 import { followAliases } from "../last-state/components";
+import { afterExclusionCheck } from "../last-state/exclusions";
 import { afterSettingsCheck, ignoredSettingsOutput } from "../last-state/ignored-settings";
 import { lastOutput } from "../last-state/outputs";
 import type { HostFacts, NodeOutput, Role } from "../nodes/node";
@@ -109,11 +110,16 @@ export class Swarm extends pulumi.ComponentResource {
       "internal" in args ? { ...args, ...args.internal } : resolveArgs(name, args as SwarmArgs, unknownKeys);
     const { misplaced, unknown } = sortUnknownKeys(unknownKeys, args, SWARM);
     const identity = { type: "Swarm", name, errorPrefix: `Swarm "${name}"` } as const;
+    const aliasedOpts = followAliases("swarm", opts);
     super(
       "digitalocean-swarm:index:Swarm",
       name,
       {},
-      afterSettingsCheck(identity, misplaced, followAliases("swarm", opts)),
+      afterSettingsCheck(
+        identity,
+        misplaced,
+        "internal" in args ? aliasedOpts : afterExclusionCheck(aliasedOpts),
+      ),
     );
     introduceProgram();
     warnOfUnknownKeys(unknown, this);

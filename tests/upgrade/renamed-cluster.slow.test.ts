@@ -1,6 +1,7 @@
 /** Renames, moves, adds and removes clusters in the program of a kept state, with the Pulumi CLI. */
 import * as path from "node:path";
 
+import { currentNameOf } from "../../components/last-state/command-names";
 import { CLUSTER } from "../../lab/drivers/cli";
 import type { RunFailed, UpOptions } from "../../lab/drivers/driver";
 import { needing } from "../needs";
@@ -19,8 +20,8 @@ const PROJECT = {
 const REFUSAL = /the running cluster "swarm" would be deleted[^]*the option `aliases: (.*)`/;
 
 /** Returns the operations that a preview plans for droplets, such as `same swarm`, or else the log of its failure. */
-function preview(clusters: Declared[], flags?: UpOptions["flags"]): Promise<string[] | string> {
-  return onKeptState(KEPT, PROJECT, (driver, config, env) =>
+function preview(clusters: Declared[], flags?: UpOptions["flags"], kept = KEPT): Promise<string[] | string> {
+  return onKeptState(kept, PROJECT, (driver, config, env) =>
     driver.preview(config, { env: { ...env, CLUSTERS: JSON.stringify(clusters) }, flags }).then(
       ({ steps }) => {
         const droplets = steps.filter(({ urn }) => urn.includes(":Droplet::"));
@@ -60,6 +61,31 @@ test("an upgrade that also renames the cluster runs none of the Commands that ha
   expect(same).toEqual(
     expect.arrayContaining(["main-record-placement", "main-record-protection", "main-read-tokens"]),
   );
+});
+
+describe("`--exclude`, with which Pulumi would corrupt the state while Commands are renamed,", () => {
+  const flags = { exclude: ["**Droplet::swarm-worker-1"], excludeDependents: true };
+  const refusal = /Nothing was changed\. Run `pulumi up[^`]*` once without `--exclude`/;
+
+  test.each([false, true])(
+    "is refused in the upgrade; the cluster comes from the plugin: %s",
+    async isRemote => {
+      expect(await preview([{ name: "swarm", isRemote }], flags)).toMatch(refusal);
+    },
+  );
+
+  test("is refused by a standalone `Swarm` too", async () => {
+    const project = { ...CLUSTER, main: path.join(__dirname, "own-host.ts") };
+    const run = onKeptState(KEPT, project, (driver, config, env) => driver.preview(config, { env, flags }));
+    await expect(run).rejects.toMatchObject({ log: expect.stringMatching(refusal) as string });
+  });
+
+  test("is accepted after the upgrade", async () => {
+    const upgraded = JSON.stringify(KEPT).replace(/::swarm-(data|delete-data|rotation)(?=")/g, currentNameOf);
+    expect(await preview([{ name: "swarm" }], flags, JSON.parse(upgraded) as KeptState)).toEqual([
+      "same swarm",
+    ]);
+  });
 });
 
 test("`--target` does not get a renamed cluster past the check", async () => {
