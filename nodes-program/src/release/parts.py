@@ -72,7 +72,11 @@ def with_parts(version: Version, other: Version, parts: Collection[str]) -> Vers
     """Returns `version` with the named parts (the image, configs or settings) taken from `other`."""
     if IMAGE in parts:
         version = replace(
-            version, image=other.image, source=other.source, has_image_check=other.has_image_check
+            version,
+            image=other.image,
+            source=other.source,
+            has_image_check=other.has_image_check,
+            assets=other.assets,
         )
 
     return replace(

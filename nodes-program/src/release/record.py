@@ -75,6 +75,8 @@ class Version:
     source: str = ""
     # The mounts that the label `move-files` names. LEGACY: version 0.8.0 did not record them.
     moved: Optional[Sequence[str]] = None
+    # The folders of the image that have an asset volume.
+    assets: Sequence[str] = field(default_factory=list)
 
 
 # By the name of the service.

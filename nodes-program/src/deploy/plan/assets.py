@@ -1,5 +1,6 @@
 """Plans the asset volumes of the services with the label `assets`. model/assets.py explains those volumes."""
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Optional
@@ -7,11 +8,12 @@ from typing import Optional
 from deploy.plan.operations import Plan
 from model.assets import VOLUME_PREFIX, asset_mount
 from model.hashing import hash_of
-from model.mounts import contains_path, is_path, mounts_of
+from model.mounts import contains_path, mounts_of
 from model.service import Lifecycle, Service
 from model.spec import ServiceSpec
 from model.swarm import Node, Swarm
 from release.parts import without_tag
+from release.record import Version
 from shared.service_labels import ASSETS_LABEL, VERSION_LABEL
 
 
@@ -35,12 +37,19 @@ def volume_for(spec: ServiceSpec, folder: str) -> str:
     return f"{VOLUME_PREFIX}{spec.name}.{hash_of([version, folder])}"
 
 
-def with_asset_volumes(spec: ServiceSpec) -> ServiceSpec:
-    """Returns the spec with the asset volumes of its image. Call this whenever a spec gets another image."""
-    assets = [asset_mount(spec.name, volume_for(spec, folder), folder) for folder in spec.asset_folders]
+def with_asset_volumes(spec: ServiceSpec, folders: Sequence[str]) -> ServiceSpec:
+    """Returns the spec with its image's asset volumes at these folders, and without any others. Call this
+    whenever a spec gets another image."""
+    assets = [asset_mount(spec.name, volume_for(spec, folder), folder) for folder in folders]
     mounts = [*mounts_of(spec.body), *assets]
     is_unchanged = mounts == (spec.template.container.get("Mounts") or [])
     return spec if is_unchanged else spec.with_template(spec.template.with_container(Mounts=mounts))
+
+
+def with_asset_volumes_of(version: Version, spec: ServiceSpec) -> ServiceSpec:
+    """Like `with_asset_volumes`, for a spec that has returned to an earlier version. A folder that had no
+    asset volume then gets none, because that version may write to the folder."""
+    return with_asset_volumes(spec, [folder for folder in spec.asset_folders if folder in version.assets])
 
 
 def asset_label_refusals(specs: Mapping[str, ServiceSpec]) -> Iterator[str]:
@@ -54,8 +63,11 @@ def asset_label_refusals(specs: Mapping[str, ServiceSpec]) -> Iterator[str]:
             mounts = [mount for mount in spec.template.mounts if contains_path(mount.path, folder)]
 
             # Docker reads "{{" as the start of a template.
-            if not is_path(folder) or not folder.strip("/") or ":" in folder or "{{" in folder:
-                yield f"{at} needs the absolute path of a folder in the image, as in /rails/public/assets"
+            if not re.fullmatch(r"/[^/].*", folder) or re.search(r"[:*]|\{\{|\s/", folder):
+                yield (
+                    f"{at} needs the absolute path of a folder in the image, as in /rails/public/assets."
+                    " Write it without a pattern, and separate several folders with commas"
+                )
             elif outer:
                 yield f"{at} names {folder}, which is inside {outer[0]}. Remove one of those folders"
             elif mounts:

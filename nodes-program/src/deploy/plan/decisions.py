@@ -100,13 +100,13 @@ def decide(request: Request, swarm: Swarm, facts: Facts, fallback: Sequence[Serv
     others = [names for names in existing if names.stack not in (request.name, *request.removed_stacks)]
     isolated = isolate(request, swarm, written, others)
     published = publish(swarm, isolated, existing) if swarm.ingress else isolated
+    published = {key: with_asset_volumes(spec, spec.asset_folders) for key, spec in published.items()}
 
     # Keep an earlier rollback in effect, and compare the specs with the running services.
     hold = KeptHold()
     if facts.live and facts.live.hold.versions:
         hold, published = keep_hold(request, swarm, facts.live, published)
 
-    published = {key: with_asset_volumes(spec) for key, spec in published.items()}
     drafts = draft_services(request, swarm, published, facts)
     visible_names = [visible_names_of(swarm, draft.spec, draft.accepts_requests) for draft in drafts]
     running = [names for names in existing if names.stack == request.name]

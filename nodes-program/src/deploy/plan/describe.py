@@ -14,6 +14,7 @@ from deploy.plan.operations import Action, Plan, Role, ServicePlan, with_depende
 from deploy.plan.shadowed import moves_of
 from deploy.plan.templates import escape_values
 from deploy.plan.translate import health_check, words
+from model.assets import is_asset_mount
 from model.hashing import hash_of
 from model.one_offs import is_one_off
 from model.service import Service
@@ -218,6 +219,7 @@ def describe_version(spec: ServiceSpec, public_values: Sequence[Values], salt: s
         secrets={secret["File"]["Name"]: secret["SecretName"] for secret in container.get("Secrets") or []},
         shape={part: fingerprint(salt, value) for part, value in shape_of(spec).items()},
         moved=[target for _, target in moves_of(spec)],
+        assets=[mount["Target"] for mount in container.get("Mounts") or [] if is_asset_mount(mount)],
     )
 
 

@@ -10,6 +10,7 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 
 from deploy.model.request import Request
+from deploy.plan.assets import with_asset_volumes_of
 from deploy.plan.databases import upgraded_databases
 from deploy.plan.describe import describe_version, format_settings, one_off_hashes, values_of, with_values
 from deploy.plan.operations import HeldService, KeptHold, Needs, PlanWarning, ServicePlan
@@ -189,9 +190,10 @@ def with_restored_parts(swarm: Swarm, spec: ServiceSpec, desired: Version, hold:
 
     # The label says for which version the `pre_start` hooks have run.
     running = swarm.services.get(spec.name)
-    return spec.with_template(template).with_labels(
+    restored = spec.with_template(template).with_labels(
         {VERSION_LABEL: running.spec.label(VERSION_LABEL) if running else "held"}
     )
+    return with_asset_volumes_of(version, restored)
 
 
 def without_one_offs(services: Mapping[str, ServicePlan], hold: KeptHold) -> Mapping[str, ServicePlan]:

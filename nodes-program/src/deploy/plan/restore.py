@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import combinations, islice
 
-from deploy.plan.assets import with_asset_volumes
+from deploy.plan.assets import with_asset_volumes_of
 from deploy.plan.compare import normal
 from deploy.plan.databases import may_be_database_in_release
 from deploy.plan.describe import (
@@ -218,4 +218,4 @@ def with_version(spec: ServiceSpec, target: Version, values: Values) -> ServiceS
     labels = {key: value for key, value in spec.labels.items() if key != IMAGE_CHECK_LABEL}
     if target.has_image_check:
         labels[IMAGE_CHECK_LABEL] = "true"
-    return with_asset_volumes(spec.with_template(template).changed(Labels=labels))
+    return with_asset_volumes_of(target, spec.with_template(template).changed(Labels=labels))

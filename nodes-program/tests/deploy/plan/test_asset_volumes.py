@@ -85,13 +85,15 @@ def test_a_rollback_and_its_hold_mount_the_volume_of_the_old_image():
     assert (shop.web.image, volume_of(shop.web)) == ("app:1", restored)
 
 
-def test_a_rollback_to_a_release_without_the_label_is_not_refused():
+def test_a_release_without_the_label_returns_with_a_writable_folder():
     shop = released(web(1), web(2, **labelled()))
-    second = volume_of(shop.web)
 
     assert not any("mount" in warning.text for warning in shop.roll_back().plan.warnings)
     assert shop.web.image == "app:1"
-    assert volume_of(shop.web) != second
+    assert not shop.web.container.get("Mounts")
+
+    held = shop.deploy(request(web(2, **labelled())), live=shop.history[-1])
+    assert actions(held) == {"web": Action.KEEP}
 
 
 @pytest.mark.parametrize(
@@ -101,6 +103,9 @@ def test_a_rollback_to_a_release_without_the_label_is_not_refused():
         ("true", "needs the absolute path"),
         ("/", "needs the absolute path"),
         ("/assets:ro", "needs the absolute path"),
+        ("/a /b", "separate several folders with commas"),
+        ("/public/*", "without a pattern"),
+        ("//a", "needs the absolute path"),
         ("/a,/a/b", "/a/b, which is inside /a"),
         ("/mnt/files", "has a mount at /mnt/files"),
         ("/mnt/files/assets", "has a mount at /mnt/files"),
