@@ -2,10 +2,11 @@
 import * as assert from "node:assert/strict";
 import * as path from "node:path";
 
+import { quote } from "../../../../components/common/quote";
 import { pack } from "../../../package/consumer";
 import { ask } from "../../clients/account-api";
 import { pageOf, provideProxy, PROXY, type Site } from "../../clients/https";
-import { blockOf, Reader } from "../../clients/reader";
+import { blockOf, PASSPHRASE, Reader } from "../../clients/reader";
 import { trusting } from "../../fixtures/first-example";
 import { post, visit } from "../../fixtures/ingress-app/app";
 import { Outside } from "../../fixtures/outside";
@@ -40,6 +41,7 @@ export class Ledger {
         await world.selection.once("ledger", () => firstDeployment(world, reader, outside));
         const site = { name: HOST, address: await reader.run("pulumi stack output ingressAddress"), ca };
         await world.eventually(120, "the page", () => pageOf(site));
+        await reader.paste(`export PULUMI_CONFIG_PASSPHRASE=${quote(PASSPHRASE)}`);
         await act(new Ledger(world, reader, outside, site));
       };
       await Reader.begin(world, work, await trusting(world, ca, await outside.visitorEnvironment()));
