@@ -67,6 +67,7 @@ export function* directAddresses(draft: Draft): Generator<Suggestion> {
       runsServer(service) &&
       !service.declared.deploy?.endpoint_mode &&
       !isMadePublic(service, draft) &&
+      !isBehindProxy(service, draft) &&
       publishedPortsOf(service, draft.view).every(({ mode }) => mode === "host"),
   );
   if (servers.length === 0) return;
@@ -82,6 +83,14 @@ export function* directAddresses(draft: Draft): Generator<Suggestion> {
     })),
   };
 }
+
+/** nginx and HAProxy resolve a name only when they start, so they would lose a task that gets a new address. */
+const isBehindProxy = (server: ServiceView, { view }: Draft): boolean =>
+  view.services
+    .filter(({ software }) => /nginx|openresty|haproxy/.test(software))
+    .flatMap(proxy => contentsOf(proxy, view))
+    .flatMap(text => text.match(/\b(server|\w+_pass)[ \t]+[^;{\n]+/g) ?? [])
+    .some(line => namesHost(line, server));
 
 /** RabbitMQ names its data folder after the host name, and Swarm gives each task a new host name. */
 function withFixedNodeName(suggestion: Suggestion, service: ServiceView): Suggestion {

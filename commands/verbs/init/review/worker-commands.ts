@@ -8,30 +8,47 @@ const SHELL = /(?<![\w.-])(ba|da|a|z)?sh( -\w+)* -\w*c\s+["']?/;
 /** Matches the text before a word that is only a message, or the value of an option. */
 const BEFORE_ARGUMENT = /\becho [^;&|\n]*$| -(?!\w*c\s|- )\S+ $/;
 
-/** Returns where a text starts the program, as the index after the program's name. */
-function endOfProgram(text: string, start: RegExp): number | undefined {
-  const match = [...text.matchAll(new RegExp(start, "g"))].find(
-    ({ index }) => !BEFORE_ARGUMENT.test(text.slice(0, index)),
-  );
-  return match && match.index + match[0].length;
+/** Matches the text before a word that is certainly run, unlike the last word of `cd /srv/sidekiq` or `make sidekiq`. */
+const BEFORE_PROGRAM = new RegExp(
+  String.raw`(^|[;&|\n]|${SHELL.source}|\s-- |\b(exec|env|(poetry|uv|pipenv|pdm) run) )\s*(\w+=("[^"]*"|'[^']*'|\S*)\s+)*$`,
+);
+
+/** Matches the commands that `exec` cannot run: the shell's own words, and a variable, which may hold a script. */
+const SHELL_WORD = /^(done|fi|esac|wait|source|eval|exit|cd|export|set|time|command|[.:!}])(\s|$)|^[#$]/;
+
+const matchesOf = (text: string, start: RegExp): RegExpExecArray[] => [
+  ...text.matchAll(new RegExp(start, "g")),
+];
+
+export function startsProgram(command: Command, start: RegExp): boolean {
+  const text = [command].flat().join(" ");
+  return matchesOf(text, start).some(({ index }) => !BEFORE_ARGUMENT.test(text.slice(0, index)));
 }
 
-export const startsProgram = (command: Command, start: RegExp): boolean =>
-  endOfProgram([command].flat().join(" "), start) !== undefined;
+/** Returns the command with an option directly after the program's name, or `undefined` if another program may get it. */
+export function withOption(command: Command, start: RegExp, option: readonly string[]): Command | undefined {
+  const words = [command].flat();
+  for (const [i, word] of words.entries()) {
+    const match = matchesOf(word, start).find(({ index }) =>
+      BEFORE_PROGRAM.test([...words.slice(0, i), word.slice(0, index)].join(" ")),
+    );
+    if (!match) continue;
 
-/** Returns the command with an option directly after the program's name. */
-export function withOption(command: Command, start: RegExp, option: readonly string[]): Command {
-  if (typeof command === "string") {
-    const end = endOfProgram(command, start);
-    return end === undefined ? command : `${command.slice(0, end)} ${option.join(" ")}${command.slice(end)}`;
+    const end = match.index + match[0].length;
+    const edited = `${word.slice(0, end)} ${option.join(" ")}${word.slice(end)}`;
+    if (typeof command === "string") return edited;
+    return [...words.slice(0, i), ...(/\s/.test(word) ? [edited] : [word, ...option]), ...words.slice(i + 1)];
   }
-
-  const index = command.findIndex(word => startsProgram(word, start));
-  return command.flatMap((word, i) => {
-    if (i !== index) return word;
-    return /\s/.test(word) ? withOption(word, start, option) : [word, ...option];
-  });
+  return undefined;
 }
+
+/** Returns whether a script file passes the stop signal on to the program. */
+export const passesSignal = (script: string, start: RegExp): boolean =>
+  /\btrap /.test(script) ||
+  script
+    .replaceAll("\\\n", " ")
+    .split("\n")
+    .some(line => startsProgram(line, start) && /(?<!bundle )\bexec /.test(line));
 
 /**
  * Returns the command with `exec` before the last command of its shell script, because a shell does not pass on
@@ -71,7 +88,11 @@ function scriptWithExec(script: string, start?: RegExp): string | undefined {
   const [, before = "", last = ""] = /^((?:[^]*(?:&&|[;\n]))?\s*(?:\w+=\S*\s+)*)([^]*)$/.exec(masked) ?? [];
   if (last.startsWith("exec ")) return script;
 
-  const isPlain = !/[&|()]|^(done|fi|esac|wait|\})(\s|$)/.test(last) && !/(^|[^&])&([^&]|$)/.test(before);
+  const isPlain =
+    !/[&|()]/.test(last) &&
+    !SHELL_WORD.test(last) &&
+    !/(^|[^&])&([^&]|$)/.test(before) &&
+    !/`|<</.test(masked);
   const rest = script.slice(before.length);
   return isPlain && (!start || startsProgram(rest, start))
     ? `${script.slice(0, before.length)}exec ${rest}`

@@ -15,6 +15,8 @@ export interface Timeout {
   readonly given?: RegExp;
   /** Finds the number in one of the application's files. */
   readonly configured?: { readonly files: readonly string[]; readonly pattern: RegExp };
+  /** Finds a file that the command names in place of those files. */
+  readonly namedFile?: RegExp;
   readonly unitsPerSecond?: number;
   /** Absent if the default needs no change. */
   readonly defaultSeconds?: number;
@@ -35,6 +37,7 @@ export const WORKER_PROGRAMS: readonly WorkerProgram[] = [
     timeout: {
       given: /sidekiq\b[^;&|\n]* (?:-t ?|--timeout[ =])["']?([^\s"']+)/,
       configured: { files: ["config/sidekiq.yml"], pattern: /^\s*:?timeout: *(\S+)/m },
+      namedFile: /sidekiq\b[^;&|\n]* (?:-C ?|--config[ =])([\w.][\w./-]*)/,
       defaultSeconds: 25,
       option: "--timeout",
     },

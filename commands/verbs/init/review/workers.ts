@@ -8,7 +8,7 @@ import { BESIDE_WORKER, IDLE_COMMAND, QUEUE_WORKER } from "../guesses";
 import { readWithoutComments } from "../local-files";
 import { isApplication } from "../site/fronts";
 import { startLineOf, startScriptOf } from "./commands";
-import { type Command, startsProgram, withExec, withOption } from "./worker-commands";
+import { type Command, passesSignal, startsProgram, withExec, withOption } from "./worker-commands";
 import { type Timeout, WORKER_PROGRAMS, type WorkerProgram } from "./worker-programs";
 
 const GRACE_SECONDS = 300;
@@ -103,11 +103,12 @@ const secondsIn = (duration: string): number =>
 /** Returns the timeout that the user has given the worker, in seconds. It is `NaN` if it is not a plain number. */
 function ownTimeoutOf(
   service: ServiceView,
-  { given, configured, unitsPerSecond = 1 }: Timeout,
+  { given, configured, namedFile, unitsPerSecond = 1 }: Timeout,
 ): number | undefined {
   const { environment, build } = service;
   const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
-  const inFiles = (build && configured ? configured.files : []).map(file =>
+  const files = namedFile?.exec(startScriptOf(service))?.slice(1) ?? configured?.files ?? [];
+  const inFiles = (build ? files : []).map(file =>
     configured?.pattern.exec(readWithoutComments(path.join(build?.context ?? "", file))),
   );
   const text = [given?.exec([startScriptOf(service), ...variables].join("\n")), ...inFiles].find(
@@ -182,7 +183,9 @@ function editCommand(
   const [key = "", written] = commandOf(service, program) ?? [];
 
   let command = written && withExec(written, program?.start);
-  if (written && !command && program)
+  const line = startLineOf(service);
+  const isInScript = program && /\.sh\b/.test(line) && !startsProgram(line, program.start);
+  if (program && (isInScript ? !passesSignal(startScriptOf(service), program.start) : written && !command))
     warnings.push({
       where,
       what: `its shell does not pass the stop signal on to ${program.name}`,
@@ -195,8 +198,9 @@ function editCommand(
   if (program?.timeout && seconds) {
     const { option = "", advice, unitsPerSecond = 1, defaultSeconds } = program.timeout;
     const words = [option, String(seconds * unitsPerSecond)];
-    if (command && option) {
-      command = withOption(command, program.start, words);
+    const withTimeout = command && option && withOption(command, program.start, words);
+    if (withTimeout) {
+      command = withTimeout;
       texts.unshift(`\`${words.join(" ")}\``);
     } else
       warnings.push({

@@ -87,3 +87,12 @@ test.each([
   const { services } = await interview({ "compose.yaml": built("", `db: { ${keys} },`) }, { Apply });
   expect((services.db?.deploy as { endpoint_mode?: string } | undefined)?.endpoint_mode).toBe(mode);
 });
+
+test("a data store behind nginx keeps its virtual IP, because nginx resolves a name only once", async () => {
+  const others = `db: { image: postgres }, search: { image: getmeili/meilisearch },
+    proxy: { image: nginx, volumes: ["./site.conf:/etc/nginx/conf.d/site.conf:ro"] },`;
+  const files = { "compose.yaml": built("", others), "site.conf": "proxy_pass http://search:7700;" };
+  const { services } = await interview(files, {}, { yes: true, registryUser: "none" });
+  expect(services.db?.deploy).toMatchObject({ endpoint_mode: "dnsrr" });
+  expect(JSON.stringify(services.search)).not.toContain("dnsrr");
+});

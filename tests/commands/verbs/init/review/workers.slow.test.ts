@@ -33,6 +33,12 @@ test.each<[Command, Command]>([
   ],
   ["dramatiq app --queues a b", "dramatiq --worker-shutdown-timeout 290000 app --queues a b"],
   ["sh -c 'sleep 5 && celery -A shop worker'", "sh -c 'sleep 5 && exec celery -A shop worker'"],
+  ["sh -c 'cd /srv/sidekiq && sidekiq'", "sh -c 'cd /srv/sidekiq && exec sidekiq --timeout 290'"],
+  ["gosu sidekiq bundle exec sidekiq", "gosu sidekiq bundle exec sidekiq --timeout 290"],
+  [
+    ["gosu", "dramatiq", "uv", "run", "dramatiq", "app"],
+    ["gosu", "dramatiq", "uv", "run", "dramatiq", "--worker-shutdown-timeout", "290000", "app"],
+  ],
   ...[
     "sidekiq -t 25",
     "bundle exec good_job start",
@@ -68,6 +74,7 @@ test("a command keeps its variables", async () => {
 
 test.each<[string, Contents, string]>([
   ["sidekiq", { "config/sidekiq.yml": ":concurrency: 5\r\n:timeout: 400\r\n" }, "410s"],
+  ["sidekiq -C config/exports.yml", { "config/exports.yml": ":timeout: 900" }, "910s"],
   ["bin/jobs", { "config/application.rb": "config.solid_queue.shutdown_timeout = 10.minutes" }, "610s"],
 ])("the timeout in the files of %s stays", async (command, files, grace) => {
   expect(await stopOf(`command: ${command}`, files)).toEqual({ command, grace });
@@ -77,6 +84,12 @@ test.each<[string, Contents, string]>([
 test.each<[string, Contents, string]>([
   ["./bin/jobs", {}, "config.solid_queue.shutdown_timeout = 290.seconds"],
   ["./worker.sh", { "worker.sh": "exec sidekiq" }, "Add `--timeout 290` where your script starts Sidekiq"],
+  ["make sidekiq", {}, "Add `--timeout 290` where your script starts Sidekiq"],
+  [
+    "./worker.sh",
+    { "worker.sh": "bundle exec sidekiq -t 60" },
+    "does not pass the stop signal on to Sidekiq",
+  ],
   ["sh -c 'rq worker | tee log'", {}, "does not pass the stop signal on to RQ"],
 ])("%s needs an edit by the user", async (command, files, advice) => {
   expect(await stopOf(`command: "${command}"`, files)).toEqual({ command, grace: "5m" });
@@ -105,3 +118,16 @@ test.each([
   "command: rake db:migrate",
   "command: node api.js, restart: always, expose: [4000]",
 ])("{%s} is no worker", async keys => expect((await stopOf(keys)).grace).toBeUndefined());
+
+test.each([
+  ". ./work.sh",
+  "source work.sh",
+  "URL=`cat url` ./work",
+  "./work; exit 1",
+  "${WORK:-cd app}",
+  "python <<END\nwork()\nEND",
+])("the script %j gets no `exec`, which would break it", async script => {
+  await stopOf(`command: [bash, -c, ${JSON.stringify(script)}]`, {}, "worker");
+  expect(printed).toContain("stop_grace_period");
+  expect(printed).not.toContain("`exec`");
+});
