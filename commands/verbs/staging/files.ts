@@ -5,7 +5,7 @@ import { within } from "../../../components/applications/stack/compose/load/disk
 import { folderOf, isFile } from "../../../components/applications/stack/compose/load/files";
 import { isLocal } from "../../../components/applications/stack/compose/translate/folder-kinds";
 import { VariableSources } from "../../../components/applications/stack/variable-sources";
-import { isCommitted } from "../../../components/common/git";
+import { isCommitted, isIgnoredByGit } from "../../../components/common/git";
 import type { Values } from "../../values/values";
 import { textOf } from "../init/local-files";
 
@@ -20,7 +20,9 @@ export function withPrivateFilesStored(values: Values): Values {
   const mounted = Object.values(file.services ?? {})
     .flatMap(({ volumes = [] }) => volumes.filter(isLocal))
     .map(({ source = "" }) => path.resolve(within(folderOf(sources.files), source)))
-    .filter(source => isFile(source) && SECRET_FILE.test(path.basename(source)));
+    .filter(source => isFile(source) && (SECRET_FILE.test(path.basename(source)) || isIgnoredByGit(source)));
+  // These include the keys in a mounted folder.
+  const uploaded = compose.secretFiles.filter(local => !compose.envFiles.includes(local));
   const secrets = Object.values(file.secrets ?? {}).flatMap(secret => secret.file ?? []);
 
   const isShared = (local: string) => !disk.stored.has(local) && !isCommitted(local);
@@ -29,7 +31,7 @@ export function withPrivateFilesStored(values: Values): Values {
   const readsNoFile = variableFiles.every(isUnused);
 
   const local = [
-    ...[...envFiles, ...mounted, ...(readsNoFile ? [] : variableFiles)].filter(isShared),
+    ...[...envFiles, ...mounted, ...uploaded, ...(readsNoFile ? [] : variableFiles)].filter(isShared),
     ...[...secrets, ...compose.declaredSecrets].filter(secret => !disk.stored.has(secret)),
   ];
   const copies = local.map(name => [path.relative(".", name), textOf(name) || "\n"] as const);

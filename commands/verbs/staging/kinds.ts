@@ -35,6 +35,7 @@ const DATA_STORE_ADDRESS = anyOf(
 );
 /** Whoever knows such an address can write to it. */
 const RECEIVER = /WEBHOOK|(^|_)PING|HEARTBEAT|ALERT|NOTIFY|DSN/;
+const RECEIVER_URL = /\/\/(hc-ping\.com|hooks\.[\w.-]+)\/|\/webhooks\/\d/;
 const PRIVATE_HOST = /^(10\.\d+|192\.168|172\.(1[6-9]|2\d|3[01]))\.\d+\.\d+$|\.db\.ondigitalocean\.com$/;
 const WORD = anyOf(
   /^([A-Za-z][a-z]{0,14}|[A-Z]{1,12})\d{0,4}$/,
@@ -83,7 +84,8 @@ export class Kinds {
       const hasOtherProtocol = /^(?!https?:|wss?:|smtps?:)[\w+:]+:\/\//i.test(value);
       const hasLogin = /:\/\/[^/]*@/.test(value) || passwordIn(value) !== undefined;
       if (DATA_STORE_ADDRESS.test(name) || PRIVATE_HOST.test(outsideHost)) return "data-store";
-      if (hasOtherProtocol || hasLogin || (RECEIVER.test(name) && value.includes("://"))) return "other";
+      const isReceiver = (RECEIVER.test(name) && value.includes("://")) || RECEIVER_URL.test(value);
+      if (hasOtherProtocol || hasLogin || isReceiver) return "other";
     }
 
     const isSwitchOrPath = NO_SECRET.test(value) && isReadable(value);

@@ -1,6 +1,6 @@
 /** Asks for the secrets outside the stacks' values, such as the API token and the passwords of registries. */
 import { isTree, type Tree, treeOf } from "../../../components/applications/stack/compose/tree";
-import { SECRET } from "../../../components/applications/stack/compose/weak-secrets";
+import { passwordIn, SECRET } from "../../../components/applications/stack/compose/weak-secrets";
 import { pathBelow } from "../../pulumi/config-path";
 import { tokenVariable } from "../init/droplet";
 import { type Questions, warn } from "../init/questions";
@@ -11,7 +11,7 @@ const TOKEN = "digitalocean:token";
 
 /**
  * Returns the configuration with an answer in place of each secret. A secret without an answer is left out, and so is
- * its registry's login.
+ * its registry's login or its log driver.
  * @param rename - Is applied to the other texts.
  */
 export async function promptForLogins(
@@ -23,7 +23,10 @@ export async function promptForLogins(
 
   async function replace(value: unknown, at: string): Promise<unknown> {
     const isLogin =
-      typeof value === "string" && (SECRET.test(at.replace(/"]$/, "")) || at.endsWith(".dockerConfig"));
+      typeof value === "string" &&
+      (SECRET.test(at.replace(/"]$/, "")) ||
+        at.endsWith(".dockerConfig") ||
+        (at.includes(".logOptions") && passwordIn(value) !== undefined));
     if (value instanceof Secret || isLogin) {
       const answer = await prompt(questions, at, value instanceof Secret ? value.value : value);
       if (!answer) omitted.push(at);
@@ -43,7 +46,9 @@ export async function promptForLogins(
     const tree: Tree = {};
     for (const [key, part] of Object.entries(value))
       tree[key] = await replace(part, at ? pathBelow(at, key) : key);
-    return tree;
+    // No container would start with a log driver that lacks its login.
+    const lacksLogin = Object.values(treeOf(tree.logOptions)).includes(undefined);
+    return lacksLogin ? { ...tree, logDriver: undefined, logOptions: undefined } : tree;
   }
 
   return { config: treeOf(await replace(config, "")), omitted };

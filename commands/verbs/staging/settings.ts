@@ -75,7 +75,9 @@ const CLUSTER = {
   workers: each(
     keys({
       ...POOL,
-      ...copied("publicAddress", "reservedIps"),
+      reservedIps: copy,
+      // Without production's bastion, staging could not reach a private node.
+      publicAddress: omit,
       formerName: forget,
       volumes: each(volume),
     } satisfies Rules<WorkerPoolOptions>),
@@ -105,7 +107,7 @@ const CLUSTER = {
   } satisfies Rules<SwarmOptions>),
 } satisfies Rules<SwarmClusterArgs>;
 
-/** hosts.ts adds staging's domains. */
+/** names.ts adds staging's domains. */
 const INGRESS = {
   ...forgotten("domain", "domains", "records"),
   certificate: omit,

@@ -39,6 +39,8 @@ test.each([
   ["REPORTS=10.114.0.3:5432", "data-store"],
   ["SENTRY_DSN=https://abc@sentry.example.net/1", "other"],
   ["ALERT_URL=https://ntfy.example.net/shop", "other"],
+  ["HEALTHCHECKS_URL=https://hc-ping.com/shop/nightly", "other"],
+  ["SLACK_URL=https://hooks.slack.com/services/T0/B0/abc", "other"],
   ["AWS_BUCKET=shop-uploads", "other"],
 ])("%s is %s, whether or not it is committed", (line, kind) =>
   expect([kindOf(line, true), kindOf(line, false)]).toEqual([kind, kind]),

@@ -193,7 +193,7 @@ withPulumi(
   web:
     image: shop
     x-ports: [shop.example.com:8000/https, www.shop.example.com/api:8000]
-    volumes: [uploads:/uploads]
+    volumes: [uploads:/uploads, ./account.json:/account.json:ro, ./tls:/tls:ro]
     environment: { URL: "https://shop.example.com/", SENDER: help@shop.example.com }
     deploy:
       placement: { constraints: [node.hostname == swarm-db-0] }
@@ -206,6 +206,10 @@ jobs:
 volumes:
   uploads: { driver_opts: { type: nfs, o: addr=LIVE, device: ":/LIVE" } }
 `,
+        ".gitignore": "account.json\n*.key\n",
+        "account.json": '{ "private_key": "LIVE" }',
+        "tls/ca.crt": "public",
+        "tls/client.key": "BEGIN\nLIVE\nEND\n",
       },
       {
         reservedIp: "LIVE",
@@ -214,12 +218,15 @@ volumes:
         deleteData: ["LIVE"],
         deletionProtection: true,
         vpc: { id: "LIVE" },
-        ssh: { existingKey: "LIVE", port: 2222 },
+        ssh: { existingKey: "LIVE", port: 2222, proxy: { host: "LIVE" } },
         swarm: { generation: 2, autolock: true },
         backup: { ...bucket, recipient: "LIVE", restore: { object: "LIVE" } },
         volumeBackups: { ...bucket, takeOver: "LIVE" },
         firewall: { sshFrom: ["192.0.2.7/32"], inbound: [{ ports: "5432/tcp", tags: ["LIVE"] }] },
-        workers: { db: { count: 1, tags: ["LIVE"], volumes: { rows: { existing: "LIVE" } } } },
+        daemon: { logDriver: "loki", logOptions: { "loki-url": "https://shop:LIVE@logs.example.net/push" } },
+        workers: {
+          db: { count: 1, publicAddress: false, tags: ["LIVE"], volumes: { rows: { existing: "LIVE" } } },
+        },
         ingress: { domain: "example.com", dns: "elsewhere", certificate: "LIVE" },
         stacks: {
           shop: {
@@ -251,6 +258,7 @@ volumes:
       region: "fra1",
       managers: { count: 1 },
       workers: { db: { count: 1, volumes: { rows: { size: 10 } } } },
+      daemon: {},
       vpc: {},
       ssh: { port: 2222 },
       swarm: { autolock: true },
