@@ -1,6 +1,7 @@
 /**
  * A file in which the program records for `deploy` what a run was based on. Unlike a message, the file is
- * neither masked nor sent to Pulumi's backend, so it lies in a private folder. The CLI loads this file too, so it imports no library.
+ * neither masked nor sent to Pulumi's backend, so it lies in a private folder. The CLI loads this file too, so it
+ * imports no library.
  */
 import { appendFileSync, existsSync } from "node:fs";
 import * as path from "node:path";

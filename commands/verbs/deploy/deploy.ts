@@ -4,11 +4,13 @@
  * No Pulumi process runs while the question is open. A waiting update would hold the lock, and would save its old state
  * at its end, even if a colleague has broken that lock and has deployed in the meantime.
  */
+import { constants } from "node:os";
+
 import { buildAhead, type PlannedBuild } from "../../../components/applications/stack/build/ahead";
 import { addStackFlag, DESCRIBE_VARIABLE } from "../../../components/common/advice";
 import { stackFiles } from "../../../components/common/pulumi-stacks";
 import { announcedStack, EXIT_PROBLEM, report } from "../../common/print";
-import { CommandFailed } from "../../common/process";
+import { CommandFailed, TERMINATION_SIGNALS } from "../../common/process";
 import { confirm } from "../../common/prompt";
 import { promptIfPassphraseMissing, pulumi, type Source, withAdvice } from "../../pulumi/cli";
 import { readConfig } from "../../pulumi/config";
@@ -140,10 +142,18 @@ async function whileBuilding<Result>(record: RunRecord, act: () => Promise<Resul
   const stopper = new AbortController();
   const builds = record.entries("planned-build").map(({ planned }) => planned as PlannedBuild);
   const building = buildAhead(builds, stopper.signal);
+  // Without a listener, a signal would end only this process. While Pulumi runs, `runEngine` listens too, and waits for it.
+  const terminate = (signal: NodeJS.Signals) => {
+    stopper.abort();
+    if (process.listenerCount(signal) === 1) process.exit(128 + constants.signals[signal]);
+  };
+  for (const signal of TERMINATION_SIGNALS) process.on(signal, terminate);
+
   try {
     return await act();
   } finally {
     stopper.abort();
+    for (const signal of TERMINATION_SIGNALS) process.off(signal, terminate);
     await building;
   }
 }

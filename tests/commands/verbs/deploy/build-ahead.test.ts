@@ -83,6 +83,21 @@ describe("deploy", () => {
     expect(isBuilding()).toBe(false);
   });
 
+  test("ends the build, and exits, if it is terminated during its question", async () => {
+    fake.write("build.sh", ENDLESS_BUILD);
+    const exit = jest.spyOn(process, "exit").mockImplementation(() => undefined as never);
+    const before = process.listeners("SIGTERM");
+    jest.spyOn(prompts, "confirm").mockImplementation(async () => {
+      while (!existsSync(fake.at("pid"))) await sleep(10);
+      for (const listener of process.listeners("SIGTERM"))
+        if (!before.includes(listener)) listener("SIGTERM");
+      expect(exit).toHaveBeenCalledWith(143);
+      while (isBuilding()) await sleep(10);
+      return false;
+    });
+    expect((await runCli("deploy", { typed: [] })).output).toContain("Nothing was changed");
+  });
+
   test("leaves a failed build to the update", async () => {
     fake.write("build.sh", 'touch "$DIR/pid"; echo "the token is hunter2" >&2; exit 1');
     const { status, output } = await deploy(true);
