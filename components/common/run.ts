@@ -34,8 +34,16 @@ export const stackChecks = oncePerRun((): Promise<void>[] => []);
 /** The deployments of the stacks that the program has declared so far. The removal of an own host waits for them. */
 export const stackDeployments = oncePerRun((): Promise<unknown>[] => []);
 
-/** For each stack that the program has declared so far, a function that returns the names of its services in the swarm. */
-export const stackServices = oncePerRun((): (() => Promise<string[] | undefined>)[] => []);
+/** What decides where a service of a compose file may run. */
+export interface DeclaredService {
+  /** Its name in the swarm. */
+  readonly name: string;
+  readonly constraints: readonly string[];
+  readonly hasMounts: boolean;
+}
+
+/** For each stack that the program has declared so far, a function that returns its services. */
+export const stackServices = oncePerRun((): (() => Promise<DeclaredService[] | undefined>)[] => []);
 
 /**
  * Awaits a Pulumi input and returns its value, or `undefined` if the value is unknown during a preview. A plain `apply`

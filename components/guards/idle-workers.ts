@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ExistingCluster } from "../account/existing-cluster";
 import { reasonOf } from "../common/errors";
 import { log, logMessage } from "../common/log";
-import { stackServices } from "../common/run";
+import { type DeclaredService, stackServices } from "../common/run";
 import type { LastSwarm } from "../last-state/swarm";
 import { lookUpNode } from "../nodes/node";
 import { queryDocker } from "../ssh/docker-query";
@@ -43,9 +43,9 @@ export async function noteIdleWorkers(
     );
     const applications = services.filter(service => !isProxy(service));
     const isIdle =
-      applications.some(service => constraintsOf(service).some(constraint => PIN.test(constraint))) &&
+      applications.some(isPinned) &&
       applications.every(service => constraintsOf(service).some(constraint => excludes(constraint, workers)));
-    if (!isIdle || (await mayAddService(services))) return;
+    if (!isIdle || (await mayFreeService(services, workers))) return;
 
     const text = `${workers.join(", ")} will stay idle, because each service is pinned to another node. To use ${workers.length > 1 ? "them" : "it"}, move a service's data there afterwards, as in \`digitalocean-swarm volumes move VOLUME ${workers[0]}\``;
     logMessage(undefined, { kind: "note", text }, `note: ${text}`);
@@ -65,16 +65,25 @@ function addedWorkers({ nodes }: Wanted, { cluster, last }: ExistingCluster): st
 const isProxy = ({ labels }: LiveService): boolean =>
   Boolean(labels?.["digitalocean-swarm.owner"]?.includes(":SwarmIngress$"));
 
+const withoutSpaces = (constraint: string): string => constraint.replaceAll(" ", "");
+
 const constraintsOf = ({ placement }: LiveService): string[] =>
-  (placement?.Constraints ?? []).map(constraint => constraint.replaceAll(" ", ""));
+  (placement?.Constraints ?? []).map(withoutSpaces);
+
+const isPinned = (service: LiveService): boolean =>
+  constraintsOf(service).some(constraint => PIN.test(constraint));
 
 function excludes(constraint: string, workers: readonly string[]): boolean {
   const pin = PIN.exec(constraint);
   return pin ? !workers.includes(pin.groups?.node ?? "") : ELSEWHERE.test(constraint);
 }
 
-/** Returns whether a stack of this program may have a service that the swarm does not have yet. */
-async function mayAddService(live: readonly LiveService[]): Promise<boolean> {
-  const declared = await Promise.all(stackServices().map(namesOf => namesOf()));
-  return declared.some(names => !names?.every(name => live.some(service => service.name === name)));
+/** Returns whether the update may add a service, or may take away what keeps a service off the workers. */
+async function mayFreeService(live: readonly LiveService[], workers: readonly string[]): Promise<boolean> {
+  const staysElsewhere = ({ name, constraints, hasMounts }: DeclaredService) =>
+    constraints.some(constraint => excludes(withoutSpaces(constraint), workers)) ||
+    (hasMounts && live.some(service => service.name === name && isPinned(service)));
+
+  const declared = await Promise.all(stackServices().map(servicesOf => servicesOf()));
+  return declared.some(services => !services?.every(staysElsewhere));
 }

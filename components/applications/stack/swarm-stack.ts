@@ -7,7 +7,7 @@ import { introduceProgram } from "../../common/deploy-session";
 import { log, logMessage } from "../../common/log";
 import { sortUnknownKeys } from "../../common/misplaced";
 import { integer, Reader } from "../../common/reader";
-import { known, stackDeployments, stackServices } from "../../common/run";
+import { type DeclaredService, known, stackDeployments, stackServices } from "../../common/run";
 import { adviceOf } from "../../last-state/advice";
 import { followAliases } from "../../last-state/components";
 import { historyOf, registerStack } from "../../last-state/stacks";
@@ -15,6 +15,7 @@ import { otherClusters, withProgramCluster } from "../../ssh/access";
 import { surroundings } from "../../surroundings/surroundings";
 import { resultOf } from "../../swarm/commands/result";
 import { STACK, type SwarmStackArgs } from "./args";
+import { listOf, treeOf } from "./compose/tree";
 import { connectionTo, type StackContext } from "./context";
 import type * as Deployments from "./deploy";
 import { parseDeploymentResult, type ServiceOutput } from "./deployment-result";
@@ -96,7 +97,7 @@ export class SwarmStack extends pulumi.ComponentResource {
 
       const plan = planOf(context);
       sampleKeys = plan.real.sampleKeys;
-      if (!proxyStacks().has(name)) stackServices().push(() => serviceNamesOf(nameInSwarm, plan));
+      if (!proxyStacks().has(name)) stackServices().push(() => declaredServicesOf(nameInSwarm, plan));
       announceUrls(context, plan.real);
       return servicesOf(context, plan, deploy(context, plan, removal(context)));
     });
@@ -113,9 +114,15 @@ export class SwarmStack extends pulumi.ComponentResource {
   }
 }
 
-async function serviceNamesOf(stack: string, plan: Plans.Plan): Promise<string[] | undefined> {
+async function declaredServicesOf(stack: string, plan: Plans.Plan): Promise<DeclaredService[] | undefined> {
   const compose = await known(plan.redacted);
-  return compose && Object.keys(compose.file.services).map(service => `${stack}_${service}`);
+  if (!compose) return undefined;
+
+  return Object.entries(compose.file.services).map(([name, { deploy, volumes = [] }]) => ({
+    name: `${stack}_${name}`,
+    constraints: listOf(treeOf(treeOf(deploy).placement).constraints ?? []).map(String),
+    hasMounts: listOf(volumes).some(mount => treeOf(mount).type !== "tmpfs"),
+  }));
 }
 
 /**

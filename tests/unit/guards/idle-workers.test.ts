@@ -20,12 +20,13 @@ const pools = (workers: number, managers = 1) => ({
   managers: { count: managers },
   workers: { web: { count: workers } },
 });
-const compose = (...names: string[]) =>
-  commit({
-    "compose.yaml": JSON.stringify({
-      services: Object.fromEntries(names.map(name => [name, { image: "i:1" }])),
-    }),
-  });
+const WEB = { image: "i:1", volumes: ["files:/files"] };
+const bound = (constraint: string) => ({
+  image: "i:1",
+  deploy: { placement: { constraints: [constraint] } },
+});
+const compose = (services: object) =>
+  commit({ "compose.yaml": JSON.stringify({ services, volumes: { files: {} } }) });
 
 useCheckout();
 
@@ -35,7 +36,7 @@ async function notesOf(
   cluster: RunOptions["cluster"] = pools(2),
   edit?: () => void,
 ) {
-  compose("web");
+  compose({ web: WEB });
   const last = await deployShop({ cluster: pools(1) });
   edit?.();
 
@@ -67,7 +68,24 @@ test("a preview says that a new worker stays idle, if each service is pinned or 
 test.each<[string, ...Parameters<typeof notesOf>]>([
   ["a service of another project is free", [service("shop_web", PIN), service("blog_web")]],
   ["a service waits for that worker", [service("shop_web", "node.labels.digitalocean-swarm.node==web-1")]],
-  ["the update adds a service", [service("shop_web", PIN)], pools(2), () => compose("web", "cache")],
+  [
+    "the update adds a service",
+    [service("shop_web", PIN)],
+    pools(2),
+    () => compose({ web: WEB, cache: { image: "i:1" } }),
+  ],
+  [
+    "the update removes a service's volume",
+    [service("shop_web", PIN)],
+    pools(2),
+    () => compose({ web: { image: "i:1" } }),
+  ],
+  [
+    "the update sends a service to the workers",
+    [service("shop_web", PIN), service("shop_jobs", "node.role == manager")],
+    pools(2),
+    () => compose({ web: WEB, jobs: bound("node.role == worker") }),
+  ],
   ["the update adds only managers", [service("shop_web", PIN)], pools(1, 3)],
   ["the update removes another node", [service("shop_web", PIN)], { workers: { large: { count: 2 } } }],
   ["the manager does not respond", new Error("timed out")],
