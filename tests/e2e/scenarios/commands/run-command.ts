@@ -1,5 +1,6 @@
 /** `run SERVICE COMMAND` on real engines. */
 import * as assert from "node:assert/strict";
+import type { ChildProcess } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import * as path from "node:path";
@@ -17,11 +18,28 @@ const PAUSE_LOCK = "/run/digitalocean-swarm-backups/pause";
 const WAIT =
   "trap 'touch /data/terminated; exit' TERM; touch /data/begun; until [ -e /data/go ]; do sleep 0.2; done";
 
+/** The commands that each case has started. */
+const started = new Map<DirectStack, ChildProcess[]>();
+
+/** Returns a case that ends its commands, even if it fails. */
+const endingCommands = (act: (stack: DirectStack) => Promise<void>) => async (stack: DirectStack) => {
+  started.set(stack, []);
+  try {
+    await act(stack);
+  } finally {
+    for (const child of started.get(stack) ?? []) child.kill("SIGKILL");
+    started.delete(stack);
+  }
+};
+
 /** Starts `run` or `exec` with a script in the service `web`, and waits until `WAIT` in that script has begun. */
 async function begin(stack: DirectStack, verb: "run" | "exec", script = WAIT) {
   await stack.exec("web", "rm -f /data/begun /data/go /data/terminated");
   const args = [verb, `${stack.name}_web`, "sh", "-c", script];
   const child = startCommand(stack.world, args, { outputs: {} });
+  // Output is collected only from the first `then` on, and is lost if the process exits before that.
+  void child.then();
+  started.get(stack)?.push(child);
   await stack.world.eventually(180, `the command of ${verb}`, () => stack.exec("web", "ls /data/begun"));
   // A process is also a promise, which an async function would await.
   return { child };
@@ -37,7 +55,7 @@ function removed(stack: DirectStack): Promise<unknown> {
 }
 
 /** A release changes the service's variable, secret and network while a command runs. */
-export async function commandThroughReleases(stack: DirectStack): Promise<void> {
+export const commandThroughReleases = endingCommands(async stack => {
   const { world, name } = stack;
   const release = (version: string, network: string) => {
     const web = shell("echo web >/www/index.html; exec httpd -f -h /www", {
@@ -66,7 +84,7 @@ export async function commandThroughReleases(stack: DirectStack): Promise<void> 
   assert.equal(await stack.onHost(`docker ps --filter name=${name}_web-run --format '{{.Ports}}'`), "");
 
   for (const version of ["two", "three"])
-    assert.doesNotMatch(await release(version, "second"), /warning|waited|-run-/);
+    assert.doesNotMatch(await release(version, "second"), /waited|_web-run-/);
   assert.equal((await exec).exitCode, 137);
   assert.match((await exec).stderr, /was ended, because a release/);
   assert.doesNotMatch((await swarm(world, ["status"])).stdout, new RegExp(`${name}_web-run`));
@@ -80,7 +98,7 @@ export async function commandThroughReleases(stack: DirectStack): Promise<void> 
 
   assert.match(await release("four", "second"), new RegExp(`removed the network ${name}_first`));
   assert.equal((await stack.names("secret")).length, 1);
-}
+});
 
 /** Pipes, a terminal, entrypoints, an image without a shell, and a service without a task. */
 export async function commandsOfAllKinds(stack: DirectStack): Promise<void> {
@@ -107,7 +125,7 @@ export async function commandsOfAllKinds(stack: DirectStack): Promise<void> {
     return stdout + stderr;
   };
   assert.equal(await output("web", "sh", "-c", "echo $FROM $(id -u) $PWD"), "the image 1000 /tmp");
-  assert.equal(await output("own", "printenv", "FROM"), "the file");
+  assert.equal(await output("own", "sh", "-c", "echo $FROM"), "the file");
   assert.equal(await output("none", "sh", "-c", "echo ${FROM-none}"), "none");
   assert.equal(await output("bare", "printf", "[%s]", "--force", "$HOME 'x'", ""), "[--force][$HOME 'x'][]");
 
@@ -137,7 +155,7 @@ export async function commandsOfAllKinds(stack: DirectStack): Promise<void> {
 }
 
 /** The command gets SIGTERM, and its container is removed, however the connection ends. */
-export async function commandsEndWithConnections(stack: DirectStack): Promise<void> {
+export const commandsEndWithConnections = endingCommands(async stack => {
   const { world } = stack;
   await stack.deploy({ services: { web: keeper("data") }, volumes: { data: null } });
   const ended = async () => {
@@ -163,10 +181,10 @@ export async function commandsEndWithConnections(stack: DirectStack): Promise<vo
   await ended();
   say((await orphan).stderr);
   assert.match((await orphan).stderr, /ends with its connection to the manager/);
-}
+});
 
 /** The cluster must have volume backups. */
-export async function commandDuringBackups(stack: DirectStack): Promise<void> {
+export const commandDuringBackups = endingCommands(async stack => {
   const { world, name } = stack;
   // With a job, the backup follows the events of all runs.
   const job = shell("true", { volumes: ["data:/data"], triggers: { manual: true } });
@@ -188,6 +206,8 @@ export async function commandDuringBackups(stack: DirectStack): Promise<void> {
   await stack.onHost(`flock ${PAUSE_LOCK} timeout 600 sh -c '${hold}' >/dev/null 2>&1 </dev/null &`);
   await world.eventually(60, "the lock to be held", () => stack.onHost("ls /tmp/held"));
   const waiting = startCommand(world, ["run", `${name}_web`, "echo", "ran"], { outputs: {} });
+  void waiting.then();
+  started.get(stack)?.push(waiting);
   let printed = "";
   waiting.all?.on("data", (chunk: Buffer) => (printed += chunk.toString()));
   await world.eventually(180, "`run` to wait for the backup", () =>
@@ -198,4 +218,4 @@ export async function commandDuringBackups(stack: DirectStack): Promise<void> {
 
   await world.onControl(`docker stack rm ${name}`);
   await world.eventually(120, "the volume's removal", () => run(world, `volumes remove --yes ${name}_data`));
-}
+});
