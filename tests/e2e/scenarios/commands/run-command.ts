@@ -64,7 +64,9 @@ export const commandThroughReleases = endingCommands(async stack => {
       volumes: ["data:/data"],
       networks: { [network]: { aliases: ["site"] } },
       hostname: "front",
-      ports: [{ target: 80 }],
+      ports: [{ target: 80, mode: "host" }],
+      // Without a virtual IP, DNS shows each container that has one of these names.
+      deploy: { endpoint_mode: "dnsrr" },
     });
     const services = { web, peer: sleeper({ networks: [network] }) };
     const file = { services, networks: { [network]: null }, volumes: { data: null } };
