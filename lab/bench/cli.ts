@@ -78,7 +78,7 @@ program
       "readiness: creating a swarm on running hosts that already have Docker",
       "whole: a cluster's first `pulumi up`, an unchanged `up`, and `destroy`",
       "start: loading Pulumi's SDK in a preview",
-      "daily: `logs`, `exec` and `status` of the installed package, on one droplet",
+      "daily: `logs`, `exec`, `run` and `status` of the installed package, on one droplet",
       "releases: `deploy` and `pulumi up` of a small change, compared with released commits",
       "rollback: `rollback` on one droplet, compared with Docker's own",
       "nodes: what checking every node adds to a release",
