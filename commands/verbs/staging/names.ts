@@ -45,6 +45,7 @@ export async function promptForHosts(
   const recorded = [domain ?? [], domains]
     .flat()
     .flatMap(zone => records.map(record => (record === "@" ? zone : `${record}.${zone}`)));
+  const branches = old.flatMap(host => wildcardBranchOf(host, recorded) ?? []);
 
   const hosts = new Map<string, string>();
   for (const host of old) {
@@ -53,11 +54,16 @@ export async function promptForHosts(
       const chosen = host.startsWith("*.") ? `*.${plain}` : plain;
       if ([...old, ...recorded].some(taken => taken === chosen || taken === plain))
         refuse(`${plain} belongs to production. Choose another host name`);
+      const hidden = branches.find(branch => `.${plain}`.endsWith(`.${branch}`));
+      if (hidden)
+        refuse(
+          `a DNS record for ${plain} would hide ${hidden} from production's wildcard record. Choose a host name outside ${hidden}`,
+        );
       return [...hosts.values()].includes(chosen) ? refuse(`${chosen} is already taken`) : chosen;
     };
     const preset = presets.get(host);
     const text = `Host name in place of ${host}`;
-    const byDefault = proposalFor(host, hosts, name);
+    const byDefault = proposalFor(host, hosts, name, wildcardBranchOf(host, recorded));
     hosts.set(host, preset ? parse(preset) : await questions.prompt({ text, byDefault, parse }));
   }
   return hosts;
@@ -75,10 +81,24 @@ function presetsOf(given: readonly string[], old: readonly string[]): Map<string
   return presets;
 }
 
-/** Proposes a name below production's, which is in the same DNS zone. A subdomain follows its parent. */
-function proposalFor(host: string, chosen: Hosts, name: string): string {
+/**
+ * Returns the name directly below the wildcard record through which a host resolves, if the host has no record of its
+ * own. Any record at or below that name would keep the wildcard from matching: https://www.rfc-editor.org/rfc/rfc4592
+ */
+function wildcardBranchOf(host: string, recorded: readonly string[]): string | undefined {
+  if (recorded.includes(host)) return undefined;
+  const names = host.split(".").map((_, i, labels) => labels.slice(i).join("."));
+  return names.find(name => recorded.includes(name.replace(/^[^.]+/, "*")));
+}
+
+/**
+ * Proposes a name in the same DNS zone: below production's name, or beside its wildcard's `branch`. A subdomain follows
+ * its parent.
+ */
+function proposalFor(host: string, chosen: Hosts, name: string, branch?: string): string {
   const [parent, replacement] = [...chosen].find(([other]) => host.endsWith(`.${other}`)) ?? [];
   if (parent) return `${host.slice(0, -parent.length)}${replacement}`;
+  if (branch) return `${host.slice(0, -branch.length)}${branch.replace(".", `-${name}.`)}`;
   return host.replace(/^(\*\.)?/, `$1${name}.`);
 }
 

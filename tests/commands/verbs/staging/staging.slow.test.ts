@@ -247,6 +247,9 @@ volumes:
     expect(() => shell("swarm staging --domain shop.example.com=example.com")).toThrow(
       "belongs to production",
     );
+    expect(() => shell("swarm staging --domain shop.example.com=try.shop.example.com")).toThrow(
+      "would hide shop.example.com from production's wildcard record",
+    );
     shell("swarm staging --domain shop.example.com=HTTPS://Try.example.com/", {
       STAGING_STACKS_SHOP_REGISTRIES_1_PASSWORD: "own",
     });
@@ -310,7 +313,7 @@ withPulumi(
     expect(shell("pulumi stack ls --json")).toContain("staging");
 
     expect(shell("swarm staging")).toContain("Wrote Pulumi.staging.yaml and compose.staging.2.yaml");
-    expect(readStaging().stack.urls).toEqual({ "staging.shop.example.com": "web" });
+    expect(readStaging().stack.urls).toEqual({ "shop-staging.example.com": "web" });
     expect(readFileSync(inStack("compose.staging.yaml"), "utf8")).toBe("# Mine\n");
     for (const name of ["staging", "prod"])
       expect(() => shell(`swarm staging ${name}`)).toThrow(`Pulumi.${name}.yaml already exists`);
