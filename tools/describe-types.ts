@@ -1,4 +1,5 @@
 /** Makes the package's reference from the docstrings of its types. */
+import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
 import ts from "typescript";
@@ -24,7 +25,7 @@ const CHAPTERS: readonly Chapter[] = [
 
 const HEAD = `# Reference
 
-These are all settings and outputs, generated from the package's types. An \`Input\` is a value, or another resource's output.
+These are all settings and outputs, generated from the package's types, and the rules for [how a release is judged](#how-a-release-is-judged). An \`Input\` is a value, or another resource's output.
 
 | in \`Pulumi.prod.yaml\` | see |
 | --- | --- |
@@ -40,12 +41,22 @@ These are all settings and outputs, generated from the package's types. An \`Inp
 - **refused**: the preview fails, and nothing is changed. [Operate](operate.md#what-cannot-change) says what to do instead.
 `;
 
+/** The page's last chapter is written by hand, in the page itself. */
+const HAND_WRITTEN = "## How a release is judged";
+
+function handWrittenChapter(): string {
+  const page = readFileSync(path.join(ROOT, "docs/reference.md"), "utf8");
+  const start = page.indexOf(`\n${HAND_WRITTEN}\n`);
+  if (start < 0) throw new Error(`docs/reference.md lacks "${HAND_WRITTEN}": restore that chapter from Git`);
+  return page.slice(start);
+}
+
 /** Returns the page, in Markdown. */
 export function reference(): string {
   const entries = [path.join(COMPONENTS, "index.ts")];
   const config = ts.readConfigFile(path.join(ROOT, "tsconfig.json"), file => ts.sys.readFile(file));
   const { options } = ts.parseJsonConfigFileContent({ ...config.config, include: entries }, ts.sys, ROOT);
-  return new Page(ts.createProgram(entries, options), entries).text();
+  return new Page(ts.createProgram(entries, options), entries).text() + handWrittenChapter();
 }
 
 /** The parts of a docstring. */

@@ -1,4 +1,4 @@
-/** `npm run reference` regenerates docs/reference.md. */
+/** `npm run reference` regenerates docs/reference.md, and keeps its hand-written last chapter. */
 import "../commands/common/broken-pipe";
 
 import { writeFileSync } from "node:fs";

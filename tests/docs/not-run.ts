@@ -37,9 +37,6 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
   "docs/first-site.md": {
     "The first release": ["it is the README's block, which a scenario pastes"],
   },
-  "docs/images.md": {
-    "The image store": ["the scenarios of the image store do the same"],
-  },
   "docs/migrating.md": {
     "Move to a new cluster": Array<string>(7).fill(PROCEDURES),
   },
@@ -51,6 +48,9 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
   },
   "docs/program.md": {
     Targets: ['the scenario "plans:" runs both'],
+  },
+  "docs/projects.md": {
+    "Connect a database client": ["it runs until Ctrl-C, and has its own scenario"],
   },
   "docs/recipes.md": {
     "Copy the data": [RAILS],
@@ -82,9 +82,7 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
   "docs/services.md": {
     "Open a shell in a container": ["the shell needs a terminal"],
     Images: ["it needs an account at a registry"],
-  },
-  "docs/team.md": {
-    "Connect a database client": ["it runs until Ctrl-C, and has its own scenario"],
+    "The image store": ["the scenarios of the image store do the same"],
   },
   "docs/troubleshooting.md": {
     Troubleshooting: ["another scenario does the same"],

@@ -98,7 +98,7 @@ def require_room(size: int) -> None:
         raise StoreError(
             f"the manager's disk has {free // 2**20} MiB free, and would need {(size + SPARE_BYTES) // 2**20}"
             " MiB to store and unpack the image. Make the image smaller, or free some space: see"
-            " docs/images.md"
+            ' "Disk space" in docs/services.md'
         )
 
 

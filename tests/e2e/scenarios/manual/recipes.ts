@@ -1,4 +1,4 @@
-/** Follows each section of docs/recipes.md, and checks what it promises. */
+/** Follows each section of docs/recipes.md and docs/staging.md, and checks what it promises. */
 import * as assert from "node:assert/strict";
 import { once } from "node:events";
 import * as path from "node:path";
@@ -16,6 +16,7 @@ import { addToCompose, type Tutorial } from "../../fixtures/tutorial";
 import type { World } from "../../runner/world";
 
 const PAGE = "docs/recipes.md";
+const STAGING_PAGE = "docs/staging.md";
 const PASSWORD = "the-second-password";
 const LOGIN_PASSWORD = "only for the $team";
 const STAGING_PAYMENT_KEY = "test-Hc5Vb8Ns3Jd6";
@@ -300,7 +301,7 @@ export async function staging(tutorial: Tutorial): Promise<void> {
   const before = await production();
 
   const trusted = await taggedDroplets(world);
-  await reader.follow(PAGE, "Staging", [
+  await reader.follow(STAGING_PAGE, "Staging", [
     [/API token: /, world.lab.token],
     [/PAYMENT_KEY \[random\]: /, STAGING_PAYMENT_KEY],
     [/(in place of \S+|SESSION_KEY) \[\S+\]: /, ""],
@@ -311,7 +312,7 @@ export async function staging(tutorial: Tutorial): Promise<void> {
   const stagingSite = { ...site, name: "staging.example.org", address };
   await world.eventually(120, "staging's certificate", () => pageOf(stagingSite));
   await stagingLogin(tutorial, stagingSite, override);
-  await reader.follow(PAGE, "Copy production's data");
+  await reader.follow(STAGING_PAGE, "Copy production's data");
   await hasBooks(tutorial, "staging");
   await logIn(tutorial, "$POSTGRES_PASSWORD", "staging");
   assert.doesNotMatch(await swarm("status --stack staging"), /invoices/);
@@ -328,11 +329,11 @@ export async function staging(tutorial: Tutorial): Promise<void> {
 
 async function stagingLogin({ reader, site }: Tutorial, stagingSite: Site, override: string): Promise<void> {
   const keys = ["services", "web", "deploy", "labels"];
-  const labels = parseDocument(reader.adapted(blockOf(PAGE, "basicauth"))).getIn(keys) as YAMLMap;
+  const labels = parseDocument(reader.adapted(blockOf(STAGING_PAGE, "basicauth"))).getIn(keys) as YAMLMap;
   const document = parseDocument(override);
   for (const { key, value } of labels.items) document.setIn([...keys, String(key)], value);
   await reader.save("compose.staging.yaml", document.toString());
-  await reader.follow(PAGE, "A login in front of staging", [[/Password: /, LOGIN_PASSWORD]]);
+  await reader.follow(STAGING_PAGE, "A login in front of staging", [[/Password: /, LOGIN_PASSWORD]]);
 
   const visitWith = (password: string) =>
     visit(stagingSite, "/", { authorization: `Basic ${btoa(`team:${password}`)}` });
