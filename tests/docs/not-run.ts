@@ -6,15 +6,6 @@ const RAILS = 'the scenario "rails:" pastes it';
  * are not in the pages, because users also read the installed manual as plain text.
  */
 export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
-  "CONTRIBUTING.md": {
-    Scenarios: ["CI runs it"],
-    "Repeat a failure": ["it needs a failure"],
-    "Move a cluster out of a clone": ["a scenario runs it in another folder"],
-    "Random walks": ["one of the scenarios is a walk"],
-    "Random damage": ["these commands run a scenario"],
-    "Random damage to a bucket": ["CI runs its first seeds"],
-    "Random edits": ["one of the scenarios is a short run"],
-  },
   "README.md": {
     "As a Pulumi component": ["its lines are those of docs/swarm.md, which a scenario pastes"],
     "From a compose file": ["the scenarios of the guides and of rollbacks run them"],
@@ -99,5 +90,13 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
   },
   "lab/rehearsal/README.md": {
     "The rehearsal": ["lab/tests/rehearsal and the core scenarios do it"],
+  },
+  "tests/README.md": {
+    Scenarios: ["CI runs it"],
+    "Repeat a failure": ["it needs a failure"],
+    "Random walks": ["one of the scenarios is a walk"],
+    "Random damage": ["these commands run a scenario"],
+    "Random damage to a bucket": ["CI runs its first seeds"],
+    "Random edits": ["one of the scenarios is a short run"],
   },
 };

@@ -1,6 +1,6 @@
 /**
  * The cases of other scenarios that the short gate repeats on its cluster, without Pulumi.
- * Add a case only if the short gate then stays within the time limit in CONTRIBUTING.md.
+ * Add a case only if the short gate then stays within the time limit in tests/README.md.
  */
 import { onManager, onWorker, sideBySide } from "../clients/direct-stack";
 import type { World } from "../runner/world";

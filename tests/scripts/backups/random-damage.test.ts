@@ -1,4 +1,4 @@
-/** Damages a bucket at random, and compares `volumes restore` with plain restic. CONTRIBUTING.md describes this test. */
+/** Damages a bucket at random, and compares `volumes restore` with plain restic. tests/README.md describes this test. */
 import { createHash } from "node:crypto";
 
 import { needing } from "../../needs";
