@@ -42,6 +42,7 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
   },
   "docs/projects.md": {
     "Connect a database client": ["it runs until Ctrl-C, and has its own scenario"],
+    "Move a cluster out of a clone": ["a scenario runs it in another folder"],
   },
   "docs/recipes.md": {
     "Copy the data": [RAILS],

@@ -32,7 +32,7 @@ async function moveOutOfClone(world: World, reader: Reader): Promise<void> {
   await reader.enter("../hello");
   await reader.run("cp ../clone/examples/hello/compose.yaml .");
   // The reader's clone consists of links, which npm does not pack.
-  const commands = blockOf("CONTRIBUTING.md", "pulumi new").replace("cp CLONE", `cp ${reader.clone}`);
+  const commands = blockOf("docs/projects.md", "pulumi new").replace("cp CLONE", `cp ${reader.clone}`);
   await withWorkingTreeCopy(copy => reader.paste(commands.replaceAll("CLONE", copy)));
   reader.workIn("deploy");
   await reader.run("pulumi up --yes --skip-preview --expect-no-changes");
