@@ -6,15 +6,6 @@ const RAILS = 'the scenario "rails:" pastes it';
  * are not in the pages, because users also read the installed manual as plain text.
  */
 export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
-  "CONTRIBUTING.md": {
-    Scenarios: ["CI runs it"],
-    "Repeat a failure": ["it needs a failure"],
-    "Move a cluster out of a clone": ["a scenario runs it in another folder"],
-    "Random walks": ["one of the scenarios is a walk"],
-    "Random damage": ["these commands run a scenario"],
-    "Random damage to a bucket": ["CI runs its first seeds"],
-    "Random edits": ["one of the scenarios is a short run"],
-  },
   "README.md": {
     "As a Pulumi component": ["its lines are those of docs/swarm.md, which a scenario pastes"],
     "From a compose file": ["the scenarios of the guides and of rollbacks run them"],
@@ -37,9 +28,6 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
   "docs/first-site.md": {
     "The first release": ["it is the README's block, which a scenario pastes"],
   },
-  "docs/images.md": {
-    "The image store": ["the scenarios of the image store do the same"],
-  },
   "docs/migrating.md": {
     "Move to a new cluster": Array<string>(7).fill(PROCEDURES),
   },
@@ -51,6 +39,10 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
   },
   "docs/program.md": {
     Targets: ['the scenario "plans:" runs both'],
+  },
+  "docs/projects.md": {
+    "Connect a database client": ["it runs until Ctrl-C, and has its own scenario"],
+    "Move a cluster out of a clone": ["a scenario runs it in another folder"],
   },
   "docs/recipes.md": {
     "Copy the data": [RAILS],
@@ -82,9 +74,7 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
   "docs/services.md": {
     "Open a shell in a container": ["the shell needs a terminal"],
     Images: ["it needs an account at a registry"],
-  },
-  "docs/team.md": {
-    "Connect a database client": ["it runs until Ctrl-C, and has its own scenario"],
+    "The image store": ["the scenarios of the image store do the same"],
   },
   "docs/troubleshooting.md": {
     Troubleshooting: ["another scenario does the same"],
@@ -101,5 +91,13 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
   },
   "lab/rehearsal/README.md": {
     "The rehearsal": ["lab/tests/rehearsal and the core scenarios do it"],
+  },
+  "tests/README.md": {
+    Scenarios: ["CI runs it"],
+    "Repeat a failure": ["it needs a failure"],
+    "Random walks": ["one of the scenarios is a walk"],
+    "Random damage": ["these commands run a scenario"],
+    "Random damage to a bucket": ["CI runs its first seeds"],
+    "Random edits": ["one of the scenarios is a short run"],
   },
 };
