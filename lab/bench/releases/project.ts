@@ -139,7 +139,8 @@ export class Project {
     };
     await this.save({
       "compose.yaml": stringify({ services: { web } }),
-      Dockerfile: DOCKERFILE + (this.isBuildSlow ? "RUN sleep 10\n" : ""),
+      // All versions share a builder, so the name keeps one from finding another's step in the cache.
+      Dockerfile: DOCKERFILE + (this.isBuildSlow ? `RUN sleep 10 # ${this.name}\n` : ""),
       "server.sh": serverScript(this.revisions.source),
     });
     await this.run(`git add --all
