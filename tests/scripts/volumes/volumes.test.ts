@@ -62,7 +62,7 @@ test("a move stops the service, and starts it on the new copy", async () => {
   const places = new Set<string>();
   host.engine.when(/./, () => void places.add(host.engine.specs.placesOf("shop_db").join()));
   expect((await talk(host, MOVE, "go", "", "done")).answers).toEqual([
-    { from: "host-web-0", names: ["shop_rows"], uncreated: [] },
+    { from: "host-web-0", names: ["shop_rows"], uncreated: [], stops: ["shop_db"] },
     { stopped: ["shop_db"], seconds: 120, completed: [] },
     { excluded: [], failures: [], wentBack: false },
   ]);
