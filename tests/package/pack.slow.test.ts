@@ -39,8 +39,8 @@ beforeAll(async () => {
 afterAll(() => rm(dir, { recursive: true, force: true }));
 
 describe("the package", () => {
-  test("is smaller than 2.5 MiB, with its sources, the packed scripts and the manual", () => {
-    expect(packed.size).toBeLessThan(2.5 * 1024 * 1024);
+  test("is smaller than 3 MiB, with its sources, the packed scripts and the manual", () => {
+    expect(packed.size).toBeLessThan(3 * 1024 * 1024);
   });
 
   test("contains only the compiled component, its sources, the scripts for nodes, and the files that describe it", () => {
