@@ -136,6 +136,8 @@ export class Loopback {
 
   public start(program: string, args: string[], env: NodeJS.ProcessEnv = {}): execa.ExecaChildProcess {
     const process = execa(program, args, { env, all: true, reject: false, timeout: PROCESS_MS });
+    // execa collects the output only once it is awaited, and would miss what another listener has read by then.
+    void process.then();
     this.processes.push(process);
     return process;
   }
