@@ -1,32 +1,13 @@
 /** Runs `env` on a configuration that the Pulumi CLI encrypts. */
-import { spawnSync } from "node:child_process";
-
 import { needing } from "../../../needs";
 import { save } from "../../../unit/helpers/compose/folder";
+import { LIMIT, runWithPulumi } from "../../helpers/real-pulumi";
 import { inStack } from "../../helpers/stack-folder";
 
 const withPulumi = needing("pulumi");
-const CLI = `"${process.execPath}" -r "${require.resolve("sucrase/register")}" "${require.resolve("../../../../commands/cli")}"`;
-const LIMIT = 600_000;
 
-function shell(script: string, input = ""): string {
-  const { status, stdout, stderr } = spawnSync("sh", ["-ec", `swarm() { ${CLI} "$@"; }; ${script}`], {
-    cwd: inStack("."),
-    input,
-    encoding: "utf8",
-    timeout: LIMIT,
-    env: {
-      ...process.env,
-      PULUMI_BACKEND_URL: `file://${inStack("state")}`,
-      PULUMI_HOME: inStack("state"),
-      PULUMI_CONFIG_PASSPHRASE: "test",
-      PULUMI_SKIP_UPDATE_CHECK: "true",
-      TMPDIR: inStack("tmp"),
-    },
-  });
-  if (status !== 0) throw new Error(stdout + stderr);
-  return stdout;
-}
+const shell = (script: string, input = ""): string =>
+  runWithPulumi(script, { TMPDIR: inStack("tmp") }, input);
 
 /** Writes a project as version 0.8.0 did: a whole file, and a variable that outranks one of its lines. */
 function oldProject(): void {

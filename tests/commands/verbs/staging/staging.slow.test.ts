@@ -1,5 +1,4 @@
 /** Runs `staging` on a configuration that the Pulumi CLI encrypts, and reads the result as a deployment would. */
-import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 
 import { stringify } from "yaml";
@@ -9,31 +8,14 @@ import { mapValues } from "../../../../components/applications/stack/compose/tre
 import { byNamespace, readSettings } from "../../../../components/program/settings";
 import { needing } from "../../../needs";
 import { type Contents, save } from "../../../unit/helpers/compose/folder";
+import { LIMIT, runWithPulumi } from "../../helpers/real-pulumi";
 import { inStack } from "../../helpers/stack-folder";
 
 const withPulumi = needing("pulumi");
-const CLI = `"${process.execPath}" -r "${require.resolve("sucrase/register")}" "${require.resolve("../../../../commands/cli")}"`;
-const LIMIT = 600_000;
 const RANDOM = expect.stringMatching(/^([\da-f]{32}){1,2}$/) as string;
 
-function shell(script: string, env: NodeJS.ProcessEnv = {}): string {
-  const { status, stdout, stderr } = spawnSync("sh", ["-ec", `swarm() { ${CLI} "$@"; }; ${script}`], {
-    cwd: inStack("."),
-    encoding: "utf8",
-    timeout: LIMIT,
-    env: {
-      ...process.env,
-      PULUMI_BACKEND_URL: `file://${inStack("state")}`,
-      PULUMI_HOME: inStack("state"),
-      PULUMI_CONFIG_PASSPHRASE: "test",
-      PULUMI_SKIP_UPDATE_CHECK: "true",
-      DIGITALOCEAN_TOKEN: "token-of-staging",
-      ...env,
-    },
-  });
-  if (status !== 0) throw new Error(stdout + stderr);
-  return stdout;
-}
+const shell = (script: string, env: NodeJS.ProcessEnv = {}): string =>
+  runWithPulumi(script, { DIGITALOCEAN_TOKEN: "token-of-staging", ...env });
 
 /** Commits the files and production's configuration, and then encrypts the secrets, which are given by path. */
 function production(files: Contents, config: object, secrets: Record<string, string> = {}): void {
