@@ -15,7 +15,7 @@ import { missingVolumeMessage } from "./missing-volumes";
 import { type HostFacts, lookUpNode, type SwarmNode, type WantedNode } from "./node";
 import { reserveAddress, type ReservedAddress, withAddress } from "./reserved-ips";
 import { type HostSoftware, userData } from "./user-data";
-import { type Disk, makeVolumes, type VolumeSite } from "./volumes";
+import { type Disk, makeVolumes, mountPointsOf, type VolumeSite } from "./volumes";
 
 /**
  * Droplet properties whose changes are ignored, because a change would replace or reboot the droplet, or detach a
@@ -170,7 +170,7 @@ export class NodePool extends pulumi.ComponentResource {
     });
 
     this.nodes = droplets.map(({ node, droplet, host, disks, address }) =>
-      withAddress(this.swarmNodeOf(node, droplet, host, disks), address),
+      withAddress(this.swarmNodeOf(node, droplet, host, disks, args), address),
     );
     this.droplets = droplets.map(({ droplet }) => droplet);
     this.volumes = droplets.flatMap(({ volumes }) => volumes);
@@ -203,6 +203,7 @@ export class NodePool extends pulumi.ComponentResource {
     droplet: digitalocean.Droplet,
     host: pulumi.Output<HostFacts>,
     disks: readonly Disk[],
+    site: VolumeSite,
   ): SwarmNode {
     const { name, formerName, role, pool, labels, availability, volumes } = node;
     return {
@@ -212,7 +213,7 @@ export class NodePool extends pulumi.ComponentResource {
       labels,
       availability,
       ...(formerName ? { formerName } : {}),
-      ...(volumes ? { leavesFirst: true, lastingPaths: mountPointsOf(node, droplet, disks) } : {}),
+      ...(volumes ? { leavesFirst: true, lastingPaths: mountPointsOf(node, droplet, disks, site) } : {}),
       hostKey: this.hostKey,
       identity: droplet.id,
       host,
@@ -296,21 +297,4 @@ function nodeToSave(
     revision: await revisionOf(node, id, site),
     volumes: nodeVolumes.filter(volume => attached.includes(volume.id)),
   }));
-}
-
-/**
- * Returns the mount points of a droplet's attached volumes. A renamed volume keeps its old mount point until the
- * droplet is replaced.
- */
-function mountPointsOf(
-  { volumes = {} }: WantedNode,
-  droplet: digitalocean.Droplet,
-  disks: readonly Disk[],
-): pulumi.Output<string[]> {
-  return pulumi.all([droplet.volumeIds, disks.map(({ volume }) => volume.id)]).apply(([attached, ids]) =>
-    disks
-      .filter((_, i) => attached.includes(ids[i] ?? ""))
-      .flatMap(({ name }) => [name, volumes[name]?.formerName ?? []].flat())
-      .map(name => `/mnt/${name}`),
-  );
 }

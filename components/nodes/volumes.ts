@@ -295,3 +295,24 @@ function warnIfSmaller(path: string, volume: digitalocean.Volume, size: pulumi.I
       );
   });
 }
+
+/**
+ * Returns the mount points of a droplet's attached volumes. A renamed volume keeps its old mount point until the
+ * droplet is replaced. A missing volume keeps its mount point too: otherwise the update that reports the volume could
+ * record its data as lying on the droplet's own disk, and that record would block the droplet's replacement.
+ */
+export function mountPointsOf(
+  { volumes = {} }: Pick<WantedNode, "volumes">,
+  droplet: Pick<digitalocean.Droplet, "id" | "volumeIds">,
+  disks: readonly Disk[],
+  site: Pick<VolumeSite, "missing">,
+): pulumi.Output<string[]> {
+  const ids = disks.map(({ volume }) => volume.id);
+  return pulumi.all([droplet.id, droplet.volumeIds, ids]).apply(async ([id, attached, volumeIds]) => {
+    const missing = (await site.missing).filter(({ dropletId }) => dropletId === id).map(({ key }) => key);
+    return disks
+      .filter(({ name }, i) => attached.includes(volumeIds[i] ?? "") || missing.includes(name))
+      .flatMap(({ name }) => [name, volumes[name]?.formerName ?? []].flat())
+      .map(name => `/mnt/${name}`);
+  });
+}
