@@ -7,7 +7,7 @@ import { Command, Option } from "commander";
 
 import { chooseKind, type Driver } from "../../lab/drivers";
 import type { SelectionOptions } from "./runner/case-selection";
-import { type Choice, choose, type Group, parseShard } from "./runner/choose-scenarios";
+import { type Choice, choose, type Group, parseShard, queues } from "./runner/choose-scenarios";
 import { keptWorld, renewWorld, say, speedUpPulumi, withWorlds } from "./runner/make-world";
 import { Run } from "./runner/outcomes";
 import { runScenario } from "./runner/run-scenario";
@@ -129,8 +129,7 @@ async function runAll(
   run: Run,
   options: Options,
 ): Promise<void> {
-  const alone = groups.filter(([first]) => first?.alone);
-  const shared = groups.filter(group => !alone.includes(group));
+  const { shared, alone } = queues(groups);
   const postponed: (() => Promise<void>)[] = [];
   /** The labs that keep the cluster of a failure, and run nothing else. */
   const kept = new Set<string>();

@@ -1,4 +1,4 @@
-import { choose, parseShard } from "../e2e/runner/choose-scenarios";
+import { choose, parseShard, queues } from "../e2e/runner/choose-scenarios";
 
 const scenario = (name: string, core = false) => ({ name, core, run: () => Promise.resolve() });
 const GROUPS = [
@@ -27,4 +27,11 @@ test("scenarios can be left out by name, or unless they are in the tier", () => 
 
 test.each(["0/2", "3/2", "2", "1/0", "1/2/3"])("%s is no shard", text => {
   expect(() => parseShard(text)).toThrow("Write 2/8");
+});
+
+test("a group that will keep its lab idle starts after the other groups", () => {
+  const lonely = { ...scenario("counts requests"), alone: true };
+  const [waiting, alone, plain] = [[scenario("site"), lonely], [lonely], [scenario("data")]];
+
+  expect(queues([waiting, alone, plain])).toEqual({ shared: [plain, waiting], alone: [alone] });
 });

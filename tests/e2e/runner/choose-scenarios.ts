@@ -46,3 +46,18 @@ export function choose(groups: readonly Group[], choice: Choice): Group[] {
     .map(group => group.filter(isChosen))
     .filter(group => group.length > 0);
 }
+
+/**
+ * Returns the groups that run side by side, and those that run alone afterwards. A group that ends with a scenario that runs
+ * alone keeps its lab idle until all other labs are done, so such a group starts last.
+ */
+export function queues(groups: readonly Group[]): { shared: Group[]; alone: Group[] } {
+  const firstAlone = (group: Group) => group.findIndex(scenario => scenario.alone);
+  return {
+    shared: [
+      ...groups.filter(group => firstAlone(group) < 0),
+      ...groups.filter(group => firstAlone(group) > 0),
+    ],
+    alone: groups.filter(group => firstAlone(group) === 0),
+  };
+}
