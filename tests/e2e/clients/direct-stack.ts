@@ -129,7 +129,7 @@ export class DirectStack {
 
   /** Runs a script in the only container of a service, and returns its output. */
   public exec(service: string, script: string): Promise<string> {
-    return inContainer(this.world, `${this.name}_${service}`, script);
+    return inContainer(this.world, this.patternOf(service), script);
   }
 
   /** Runs a script in each container of a service, and returns their outputs. */
@@ -150,11 +150,16 @@ export class DirectStack {
 
   /** Waits for the only container of a service. */
   public container(service: string): ReturnType<typeof containerOf> {
-    return containerOf(this.world, `${this.name}_${service}`);
+    return containerOf(this.world, this.patternOf(service));
   }
 
   public containers(service: string): ReturnType<typeof containersOf> {
-    return containersOf(this.world, `${this.name}_${service}`);
+    return containersOf(this.world, this.patternOf(service));
+  }
+
+  /** Returns an anchored pattern for a service's containers, because a name such as `api-on-sqlite` ends with `sqlite`. */
+  private patternOf(service: string): string {
+    return `^${this.name}_${service}`;
   }
 
   /** Returns the names of the stack's services or secrets, without the stack's name. */

@@ -216,7 +216,6 @@ export class Reader {
       npm_config_userconfig: path.join(homedir(), ".npmrc"),
       npm_config_cache: path.join(homedir(), ".npm"),
       npm_config_progress: "false",
-      npm_config_prefer_offline: "true",
       HOME: path.join(this.dir, "home"),
       PATH: [path.join(this.dir, "bin"), process.env.PATH].join(path.delimiter),
       TERM: "xterm",

@@ -60,7 +60,9 @@ async function lagsTogether(world: World): Promise<void> {
   const [droplet] = await world.lab.droplets();
   assert.deepEqual(await inAccount(world, "reserved IP"), [world.output("controlEndpoint")]);
   assert.equal(world.node("manager-0").publicAddress, droplet?.publicAddress);
-  assert.equal(await countRequests(world, / POST \/v2\/reserved_ips\/\S+\/actions/), 3);
+  // The lab's log also has the requests of earlier scenarios.
+  const assignment = new RegExp(` POST /v2/reserved_ips/${world.output("controlEndpoint")}/actions`);
+  assert.equal(await countRequests(world, assignment), 3);
   assert.doesNotMatch(log, /keeps publicAddress/);
   const state = await resourcesOf(world);
   assert.equal(state.find(({ type }) => type.endsWith(":Droplet"))?.outputs?.ipv4Address, "");

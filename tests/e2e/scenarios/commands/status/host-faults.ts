@@ -192,11 +192,14 @@ const FAULTS = casesOf({
       "worker-1",
       `cp ${DAEMON} ${DAEMON}.good && echo '{"debug": tru' >${DAEMON} && ! systemctl restart docker`,
     ),
-    says: [/Docker has failed on worker-1: unable to configure/, /correct the configuration first/],
+    says: [
+      /Docker has failed on worker-1: unable to configure/,
+      /Correct that error in Docker's configuration/,
+    ],
     async follow(cluster) {
       const { nodeId } = cluster.world.node("worker-1");
-      // A user who overlooks the first step loses nothing.
-      await deploymentQuotes(cluster.reconcile(), /so the node keeps its state: unable to configure .*/);
+      // A user who tries the general repair instead loses nothing.
+      await deploymentQuotes(cluster.reconcile(), /keeps its state, because .*unable to configure .*/);
       await onNode("worker-1", `mv ${DAEMON}.good ${DAEMON}`)(cluster);
       await cluster.reconcile();
       assert.equal(cluster.world.node("worker-1").nodeId, nodeId);
