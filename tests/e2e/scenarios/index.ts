@@ -23,7 +23,7 @@ import { ROTATIONS } from "./cluster/rotations";
 import { SITE } from "./cluster/site";
 import { WORSE_OFF } from "./cluster/worse-off";
 import { ADVICE } from "./commands/advice";
-import { CHANGING_COMMANDS, COMMANDS } from "./commands/commands";
+import { COMMANDS } from "./commands/commands";
 import { CONFIRMATION } from "./commands/confirmation/confirmation";
 import { CONSOLE } from "./commands/console";
 import { DEPLOY } from "./commands/deploy";
@@ -199,16 +199,15 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   HOSTS,
   ...inParts(LOST_HOSTS, 1),
   ...inParts(ENGINES, 1),
-  COMMANDS,
+  COMMANDS.map(inLongGate),
   ROTATIONS,
   CLOUD_INITS,
-  CHANGING_COMMANDS,
   ...inParts(BACKUPS, 1),
   HOST_FIREWALLS,
   SECRETS,
-  PREPARED_IMAGE,
+  PREPARED_IMAGE.map(inLongGate),
   DESTROY,
-  [LEFTOVERS],
+  [inLongGate(LEFTOVERS)],
   [DELETION_PROTECTION],
   [PROTECTED_REMOVAL],
   FIRST_BOOTS,

@@ -43,6 +43,7 @@ export const FIXED_SETTINGS: readonly Scenario[] = [
   },
   {
     name: "fixed: another region is refused, and one that 0.3.0 has begun is taken back",
+    gate: "long",
     async run(world) {
       const moved = { ...SMALL, region: "nyc3" };
       const program = await earlier(world);

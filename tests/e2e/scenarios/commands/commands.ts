@@ -28,7 +28,7 @@ async function status(world: World, options?: CommandOptions): Promise<StatusRep
 
 const about = ({ findings }: StatusReport) => findings.map(finding => finding.about);
 
-/** Scenarios of the commands that inspect a cluster or log in to it. */
+/** Scenarios of the commands that inspect a cluster, log in to it, or change its nodes. They share one cluster. */
 export const COMMANDS: readonly Scenario[] = [
   {
     name: "commands: status of a healthy cluster, with a drained node, with a foreign one, with a host that is down",
@@ -197,14 +197,28 @@ export const COMMANDS: readonly Scenario[] = [
       await world.lab.clearFaults();
     },
   },
-];
-
-/** Scenarios of the commands that change a cluster. */
-export const CHANGING_COMMANDS: readonly Scenario[] = [
+  {
+    name: "commands: replace gives a pool new droplets, one after the other",
+    async run(world) {
+      await world.ensure(BASE);
+      const before = world.nodes.map(({ nodeId }) => nodeId);
+      assert.ok(world.driver instanceof CliDriver);
+      const { cwd, env } = world.driver.place;
+      const { exitCode, stdout, stderr } = await swarm(
+        world,
+        ["--stack", "lab", "replace", "worker", "--yes"],
+        { env, cwd },
+      );
+      assert.equal(exitCode, 0, stdout + stderr);
+      await world.unchanged(BASE);
+      const kept = world.nodes.filter(({ nodeId }) => before.includes(nodeId)).map(({ name }) => name);
+      assert.deepEqual(kept, ["manager-0", "manager-1", "manager-2"]);
+      await wellFormed(world);
+    },
+  },
   lastOfItsCluster({
     name: "commands: after a power cut all managers are locked; status says so, and unlock brings the swarm back",
     async run(world) {
-      await world.destroy();
       const config = { managers: managers(3), workers: workers(2), swarm: { autolock: true } };
       await world.up(config);
       const kept = await fill(world);
@@ -235,23 +249,4 @@ export const CHANGING_COMMANDS: readonly Scenario[] = [
       await world.unchanged(edited);
     },
   }),
-  {
-    name: "commands: replace gives a pool new droplets, one after the other",
-    async run(world) {
-      await world.ensure(BASE);
-      const before = world.nodes.map(({ nodeId }) => nodeId);
-      assert.ok(world.driver instanceof CliDriver);
-      const { cwd, env } = world.driver.place;
-      const { exitCode, stdout, stderr } = await swarm(
-        world,
-        ["--stack", "lab", "replace", "worker", "--yes"],
-        { env, cwd },
-      );
-      assert.equal(exitCode, 0, stdout + stderr);
-      await world.unchanged(BASE);
-      const kept = world.nodes.filter(({ nodeId }) => before.includes(nodeId)).map(({ name }) => name);
-      assert.deepEqual(kept, ["manager-0", "manager-1", "manager-2"]);
-      await wellFormed(world);
-    },
-  },
 ];

@@ -18,6 +18,7 @@ import { say } from "../../runner/make-world";
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { dailyCommands } from "../commands/daily-commands";
+import { occasionalCommands } from "../commands/occasional-commands";
 import { ordinaryReleases } from "../releases/compose-applications";
 
 export const FIRST_EXAMPLE: readonly Scenario[] = [
@@ -104,6 +105,7 @@ async function drill(example: Example, storage: Storage): Promise<void> {
   assert.match(await swarm("status"), /shop_data .* \d{4}-\S+Z\n/);
   assert.equal(await containers(), before);
   await dailyCommands(example, storage);
+  await occasionalCommands(example);
   await ledger.check();
 
   const lost = await managerOf(world);
