@@ -46,8 +46,8 @@ export default {
   },
   testMatch: SUITES[process.env.SUITE ?? "unit"],
   reporters: ["default", "<rootDir>/tests/skips.mjs"],
-  // Scenarios have copies of the program there.
-  modulePathIgnorePatterns: ["<rootDir>/.e2e/"],
+  // Scenarios and benchmarks have copies of the program there.
+  modulePathIgnorePatterns: ["<rootDir>/.e2e/", "<rootDir>/.bench/"],
   // TypeBox is published as ES modules only, which Jest's own loader does not take under Node 20.
   transformIgnorePatterns: ["/node_modules/(?!typebox/)"],
   transform: { "\\.(ts|mjs)$": "<rootDir>/tests/transform.mjs" },

@@ -25,6 +25,12 @@ export const CASES = {
     prompts: true,
     baseline: LAST_RELEASE,
   },
+  yes: {
+    title: "`deploy --yes`, a variable",
+    change: "variable",
+    command: `${DEPLOY} --yes`,
+    baseline: LAST_RELEASE,
+  },
   source: {
     title: "`deploy --yes`, a source line",
     change: "source",
@@ -45,5 +51,12 @@ export const CASES = {
     change: "variable",
     command: "pulumi up --yes",
     baseline: "0.8.0",
+  },
+  // Docker alone changes the service. The ratio of this case shows the noise of a run.
+  docker: {
+    title: "`docker service update` over SSH, a variable",
+    change: "variable",
+    command: '$SSH_TO_MANAGER docker service update --quiet --env-add "REVISION=$NEW_REVISION" shop_web',
+    baseline: LAST_RELEASE,
   },
 } as const satisfies Record<string, Case>;

@@ -56,6 +56,11 @@ export class Project {
     return `source ${this.revisions.source}, variable ${this.revisions.variable}\n`;
   }
 
+  /** The environment of a measured command. */
+  public get commandEnv(): Readonly<Record<string, string>> {
+    return { ...this.env, NEW_REVISION: String(this.revisions.variable) };
+  }
+
   /** Writes the project, and creates its cluster. @param compiled - The folder of the package's version. */
   public async create(compiled: string): Promise<void> {
     this.env = {
@@ -74,6 +79,7 @@ export class Project {
     await this.commit();
 
     await this.updateCluster();
+    this.env = { ...this.env, SSH_TO_MANAGER: await this.sshCommand() };
     const address = await this.run("pulumi stack output ingressAddress");
     this.site = { ...this.site, address, ca: await this.outside.root() };
     await this.world.eventually(120, "the site's certificate", () => pageOf(this.site));
@@ -103,6 +109,19 @@ export class Project {
   /** Prefers `deploy`, because the `deploy` of 0.11.0 runs a preview if `pulumi up` has changed the cluster before it. */
   private async updateCluster(): Promise<void> {
     await this.run(hasDeploy(this.cwd) ? `${DEPLOY} --yes` : "pulumi up --yes --skip-preview");
+  }
+
+  /** Saves the cluster's keys, and returns the OpenSSH command that logs in to its manager. */
+  private async sshCommand(): Promise<string> {
+    const outputs = await this.run("pulumi stack output --json --show-secrets");
+    const { controlEndpoint, sshPrivateKey, sshHostKey } = JSON.parse(outputs) as Record<
+      "controlEndpoint" | "sshPrivateKey" | "sshHostKey",
+      string
+    >;
+    const [key, hosts] = [path.join(this.dir, "ssh-key"), path.join(this.dir, "known_hosts")];
+    await writeFile(key, sshPrivateKey, { mode: 0o600 });
+    await writeFile(hosts, `${controlEndpoint} ${sshHostKey}\n`);
+    return `ssh -F none -i ${key} -o UserKnownHostsFile=${hosts} root@${controlEndpoint}`;
   }
 
   private async writeProject(compiled: string): Promise<void> {

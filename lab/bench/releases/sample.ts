@@ -33,7 +33,7 @@ export async function sampleRelease(project: Project, release: Case): Promise<Sa
   ];
   const { exitCode, log, seconds, cpuSeconds, megabytes } = await measured(
     prompts ? inTerminal : ["sh", "-c", command],
-    { cwd: project.cwd, env: project.env },
+    { cwd: project.cwd, env: project.commandEnv },
     LIMITS,
     prompts ? child => confirmAfter(readingSeconds, child) : undefined,
   );
