@@ -58,7 +58,6 @@ export default tseslint.config(
       ".e2e",
       ".rehearsal",
       ".bench",
-      ".nodes",
       "coverage",
       "dist",
       "template",

@@ -1,7 +1,5 @@
 import process from "node:process";
 
-// `npm run test:nodes` tries another SDK of Pulumi than the one that is installed.
-const { PULUMI_SDK: sdk } = process.env;
 // These tests run the nodes' scripts and the lab, so they need Linux.
 const LINUX = "{tests/scripts,lab/tests}";
 // The files of `npm test`, `npm run test:scripts` and `npm run test:slow`. `npm run test:properties` chooses from all.
@@ -41,14 +39,11 @@ export default {
     // tsconfig.json has the same paths.
     "^digitalocean-swarm$": "<rootDir>/components/index.ts",
     "^digitalocean-swarm/testing$": "<rootDir>/components/testing/index.ts",
-    "^\\./(automation|closure/codePaths|v8Hooks)$": "<rootDir>/tests/left-out.ts",
-    ...(sdk ? { "^@pulumi/pulumi$": sdk, "^@pulumi/pulumi/(.*)$": `${sdk}/$1` } : {}),
+    "^\\./(automation|v8Hooks)$": "<rootDir>/tests/left-out.ts",
   },
   testMatch: SUITES[process.env.SUITE ?? "unit"],
   reporters: ["default", "<rootDir>/tests/skips.mjs"],
   // Scenarios and benchmarks have copies of the program there.
   modulePathIgnorePatterns: ["<rootDir>/.e2e/", "<rootDir>/.bench/"],
-  // TypeBox is published as ES modules only, which Jest's own loader does not take under Node 20.
-  transformIgnorePatterns: ["/node_modules/(?!typebox/)"],
-  transform: { "\\.(ts|mjs)$": "<rootDir>/tests/transform.mjs" },
+  transform: { "\\.ts$": "<rootDir>/tests/transform.mjs" },
 };

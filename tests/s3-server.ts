@@ -6,7 +6,7 @@ import { createConnection } from "node:net";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { labHome } from "../lab/engine/paths";
 

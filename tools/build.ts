@@ -4,7 +4,7 @@ import "../commands/common/broken-pipe";
 import { cpSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execaSync } from "execa";
 
 import { SCRIPTS } from "../components/common/scripts-folder";
 import { compressedArchive, PREPACKED } from "../components/swarm/commands/script-archive";
@@ -15,7 +15,7 @@ const DIST = path.join(ROOT, "dist");
 rmSync(DIST, { recursive: true, force: true });
 // The declarations and the sources have the comments, so the package needs no third copy of them.
 for (const flags of ["--emitDeclarationOnly", "--removeComments --declaration false --declarationMap false"])
-  execa.sync(
+  execaSync(
     process.execPath,
     [require.resolve("typescript/bin/tsc"), "--project", "tools/tsconfig.build.json", ...flags.split(" ")],
     { cwd: ROOT, stdio: "inherit" },

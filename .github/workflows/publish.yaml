@@ -25,7 +25,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
       - name: Trusted publishing needs npm 11.5.1 or newer
         run: npm install --global "npm@^11.5.1"
       - name: The tag must be the package's version

@@ -23,11 +23,3 @@ jobs:
         run: sudo --preserve-env env "PATH=$PATH" npm run check
       - name: Run the slow tests
         run: sudo --preserve-env env "PATH=$PATH" npm run test:slow
-  # The lock file has the last Pulumi SDK for Node.js 20, but users get a newer one.
-  newer-sdk:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@v6
-      - uses: ./.github/actions/setup
-      - run: sudo --preserve-env env "PATH=$PATH" npm run test:nodes

@@ -1,7 +1,6 @@
 /**
- * Postpones loading the two modules of Pulumi's SDK that serialize functions. They load TypeScript's compiler and much of
- * npm, which takes longer than loading the rest of the SDK and this package together. A program that calls them, such as one
- * with a dynamic provider, loads them then.
+ * Postpones loading the module of Pulumi's SDK that serializes functions. It loads TypeScript's compiler, which takes longer
+ * than loading the rest of the SDK. A program that calls it, such as one with a dynamic provider, loads it then.
  *
  * Import this file before the SDK. It has no effect unless the Pulumi CLI started the process.
  */
@@ -14,19 +13,15 @@ export const runner = Object.keys(require.cache).find(file =>
   /[/\\]@pulumi[/\\]pulumi[/\\]cmd[/\\]run(-plugin)?[/\\]run\.js$/.test(file),
 );
 
-/** The functions that the SDK exports from each of the modules. */
-const FUNCTIONS = {
-  "serializeClosure.js": ["serializeFunction", "serializeFunctionAsync"],
-  "codePaths.js": ["computeCodePaths"],
-};
+/** The functions that the SDK exports from that module. */
+const FUNCTIONS = ["serializeFunction", "serializeFunctionAsync"];
 
 type Exports = Record<string | symbol, unknown>;
 
-if (runner)
-  for (const [name, functions] of Object.entries(FUNCTIONS)) {
-    const file = path.join(runner, "../../../runtime/closure", name);
-    if (existsSync(file) && !require.cache[file]) postpone(file, functions);
-  }
+if (runner) {
+  const file = path.join(runner, "../../../runtime/closure/serializeClosure.js");
+  if (existsSync(file) && !require.cache[file]) postpone(file, FUNCTIONS);
+}
 
 /** Puts a placeholder into the module cache. Any use but reading one of `functions` loads the real module. */
 function postpone(file: string, functions: readonly (string | symbol)[]): void {

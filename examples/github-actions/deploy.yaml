@@ -34,7 +34,7 @@ jobs:
         # The whole history shows whether this checkout has the live commit.
         with: { fetch-depth: 0 }
       - uses: actions/setup-node@v6
-        with: { node-version: 22 }
+        with: { node-version: 26 }
       - uses: pulumi/actions@v7
       - run: npm ci
       - run: pulumi preview --stack "$STACK" --diff
@@ -53,7 +53,7 @@ jobs:
       - uses: actions/checkout@v6
         with: { fetch-depth: 0 }
       - uses: actions/setup-node@v6
-        with: { node-version: 22 }
+        with: { node-version: 26 }
       - uses: pulumi/actions@v7
       - name: Install
         run: |

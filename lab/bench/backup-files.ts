@@ -1,7 +1,7 @@
 /** Compares the backups of a volume with many small files with restic alone. It needs root, but no lab. */
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { markdownTable } from "./table";
 

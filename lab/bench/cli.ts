@@ -5,7 +5,7 @@ import { cpus, release, totalmem } from "node:os";
 import * as path from "node:path";
 
 import { Argument, InvalidArgumentError, Option, program } from "commander";
-import execa from "execa";
+import { execa } from "execa";
 
 import { RunFailed } from "../drivers";
 import { measureMove } from "./application/move";

@@ -2,7 +2,7 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { readCompose } from "../../components/applications/stack/compose/compose";
 import { markdownTable, spread } from "./table";

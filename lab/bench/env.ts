@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 import { stringify } from "yaml";
 
 import { markdownTable, spread } from "./table";

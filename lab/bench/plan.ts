@@ -1,7 +1,7 @@
 /** Measures how the time to plan a deployment grows with the number of services. */
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { markdownTable, spread } from "./table";
 

@@ -4,7 +4,7 @@ import { homedir } from "node:os";
 import * as path from "node:path";
 
 import { version } from "@pulumi/pulumi/version";
-import execa from "execa";
+import { execa } from "execa";
 
 /**
  * The command that makes Pulumi's SDK install the matching version of the Pulumi CLI. The CLI is installed under

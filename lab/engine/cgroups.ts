@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { mkdir, readdir, readFile, rmdir, writeFile } from "node:fs/promises";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { type Report, searchPath } from "./prerequisites";
 

@@ -1,7 +1,7 @@
 /** Detects and removes the iptables chains that dockerd creates and leaves behind when it exits. */
 import { readdir, readFile, readlink } from "node:fs/promises";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { searchPath } from "./prerequisites";
 
@@ -50,7 +50,7 @@ export async function removeChains(): Promise<void> {
 }
 
 /** Runs iptables and returns its exit status. It does not throw on failure, because a chain may simply not exist. */
-async function iptables(args: readonly string[]): Promise<number> {
+async function iptables(args: readonly string[]): Promise<number | undefined> {
   const { exitCode } = await execa("iptables", ["--wait", "5", ...args], {
     reject: false,
     timeout: 10_000,

@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { access, mkdir, open, readFile, rm, writeFile } from "node:fs/promises";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { ensureCgroups } from "./cgroups";
 import { chainsExist, engineRuns, removeChains } from "./chains";

@@ -5,7 +5,7 @@
 import { access, readdir, readFile } from "node:fs/promises";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { messageOf } from "./errors";
 import { searchPath } from "./prerequisites";

@@ -1,7 +1,7 @@
 /** Checks that the programs that the lab needs are installed, and installs missing Debian packages. */
 import { readFile } from "node:fs/promises";
 
-import execa from "execa";
+import { execa } from "execa";
 
 /** A command or file that the lab needs, and the Debian package that has it. */
 export interface Need {
@@ -130,7 +130,7 @@ export async function ensurePrerequisites(needs: readonly Need[], report: Report
   throw new Error(`apt-get could not install ${packages.join(" ")}:\n${tail}`);
 }
 
-async function aptGet(args: readonly string[]): Promise<{ exitCode: number; all: string }> {
+async function aptGet(args: readonly string[]): Promise<{ exitCode?: number; all: string }> {
   const options = ["-y", "-o", "DPkg::Lock::Timeout=120", "--no-install-recommends"];
   const { exitCode, all } = await execa("apt-get", [...options, ...args], {
     reject: false,
@@ -139,7 +139,7 @@ async function aptGet(args: readonly string[]): Promise<{ exitCode: number; all:
     stdin: "ignore",
     env: { PATH: searchPath(), DEBIAN_FRONTEND: "noninteractive" },
   });
-  return { exitCode, all: all ?? "" };
+  return { exitCode, all };
 }
 
 async function isDebianLike(): Promise<boolean> {

@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import { appendFile, rm, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { ensurePrerequisites, NEEDS, searchPath } from "../engine/prerequisites";
 

@@ -6,7 +6,7 @@
 import { chmod, mkdir, open, readFile, rename, rm, truncate, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { messageOf } from "../engine/errors";
 import { detachLoop, growLoop, makeLoop } from "../engine/loop";

@@ -1,7 +1,7 @@
 /** Runs the script that builds an image or the package repository, and reports its progress. */
 import { createInterface } from "node:readline";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { type Report, searchPath } from "../engine/prerequisites";
 

@@ -1,7 +1,7 @@
 /** The Debian mirror that this machine is configured to use, if it runs Debian. */
 import { readFile } from "node:fs/promises";
 
-import execa from "execa";
+import { execa } from "execa";
 
 /**
  * Picks the Debian mirror from the output of `apt-get indextargets`, which has one `URI origin label` per line.

@@ -9,7 +9,7 @@ import { createServer, type Server, type Socket } from "node:net";
 import { userInfo } from "node:os";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { messageOf } from "../engine/errors";
 import { ensurePrerequisites, NEEDS, type Report, searchPath } from "../engine/prerequisites";

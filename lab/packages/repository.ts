@@ -4,7 +4,7 @@
 import { mkdir, readdir, readFile, rename, rm } from "node:fs/promises";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { messageOf } from "../engine/errors";
 import { labHome } from "../engine/paths";

@@ -80,7 +80,7 @@ export async function runProgram(stack: Stack, options: ProgramOptions): Promise
 
 /**
  * Intercepts resource registrations to record each resource's options in `requests`. Also reports a resource to the SDK as
- * failed if its operation fails, or as skipped if one of its dependencies has failed.
+ * failed if its operation fails, or if one of its dependencies has failed.
  */
 function listen(monitor: Monitor, stack: Stack, requests: Map<string, Omit<Registration, "inputs">>): void {
   const register = monitor.registerResource.bind(monitor);
@@ -90,7 +90,7 @@ function listen(monitor: Monitor, stack: Stack, requests: Map<string, Omit<Regis
     if (!request.getCustom()) return register(request, callback);
     const dependencies = request.getDependenciesList();
     if (stack.isBlocked(urn, dependencies)) {
-      callback(undefined, notDone(urn, Result.SKIP));
+      callback(undefined, notDone(urn));
       return Promise.resolve();
     }
     if (requests.has(`${type}::${name}`))
@@ -113,14 +113,14 @@ function listen(monitor: Monitor, stack: Stack, requests: Map<string, Omit<Regis
     });
     return register(request, (error, response) => {
       if (error) stack.fail(urn, type, name, error);
-      callback(undefined, error ? notDone(urn, Result.FAIL) : response);
+      callback(undefined, error ? notDone(urn) : response);
     });
   };
 }
 
 /** Returns the response for a failed or skipped resource, whose outputs are unknown, as with `--continue-on-error`. */
-function notDone(urn: string, result: Result): RegisterResourceResponse {
-  return new RegisterResourceResponse().setUrn(urn).setResult(result);
+function notDone(urn: string): RegisterResourceResponse {
+  return new RegisterResourceResponse().setUrn(urn).setResult(Result.FAIL);
 }
 
 async function withInputs(request: Omit<Registration, "inputs">, raw: Props): Promise<Registration> {

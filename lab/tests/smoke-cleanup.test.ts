@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { FakePrograms } from "../../tests/commands/helpers/fake-programs";
 import { Lab } from "./api/helpers";

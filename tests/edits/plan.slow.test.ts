@@ -9,9 +9,9 @@ const WORKERS = ["worker-0", "worker-1"];
 const NODES = ["manager-0", ...WORKERS];
 
 /** Returns the edits of a seed if each is accepted, unless its release is broken. */
-function editsOf(seed: number, count: number) {
+async function editsOf(seed: number, count: number) {
   let situation: Situation = { files: { a: START }, nodes: NODES, nodeOf: () => "worker-0" };
-  return draws(seed, count).map(draw => {
+  return (await draws(seed, count)).map(draw => {
     const before = situation;
     const edit = chooseEdit(before, draw);
     if (!Object.values(edit.file.services).some(({ fault }) => fault))
@@ -20,23 +20,27 @@ function editsOf(seed: number, count: number) {
   });
 }
 
-const textsOf = (seed: number, count: number) => editsOf(seed, count).map(({ edit }) => edit.text);
-const SAMPLE = [1, 2, 3, 4, 5, 6, 11].flatMap(seed => editsOf(seed, 50));
+const textsOf = async (seed: number, count: number) =>
+  (await editsOf(seed, count)).map(({ edit }) => edit.text);
+let sample: Awaited<ReturnType<typeof editsOf>>;
+beforeAll(async () => {
+  sample = (await Promise.all([1, 2, 3, 4, 5, 6, 11].map(seed => editsOf(seed, 50)))).flat();
+});
 
-test("a seed decides its edits, however many there are", () => {
-  expect(textsOf(1, 20)).toEqual(textsOf(1, 30).slice(0, 20));
-  expect(textsOf(1, 20)).not.toEqual(textsOf(2, 20));
+test("a seed decides its edits, however many there are", async () => {
+  expect(await textsOf(1, 20)).toEqual((await textsOf(1, 30)).slice(0, 20));
+  expect(await textsOf(1, 20)).not.toEqual(await textsOf(2, 20));
 });
 
 test("seven seeds have every kind of edit", () => {
   const unused = KINDS.filter(
-    kind => !SAMPLE.some(({ before, edit }) => kind.edits(before).some(({ text }) => text === edit.text)),
+    kind => !sample.some(({ before, edit }) => kind.edits(before).some(({ text }) => text === edit.text)),
   );
   expect(unused.map(({ name }) => name)).toEqual([]);
 });
 
 test("the text of an edit is enough to replay it", () => {
-  for (const { before, edit } of SAMPLE) {
+  for (const { before, edit } of sample) {
     expect(parseNodeStep(edit.text)).toBeUndefined();
     expect(findEdit(before, edit.text)).toEqual(edit);
   }
@@ -44,7 +48,7 @@ test("the text of an edit is enough to replay it", () => {
 
 test("each edit but a restart changes the compose file, and the reader accepts the result", () => {
   const namespace = new Namespace(1);
-  for (const { before, edit } of SAMPLE) {
+  for (const { before, edit } of sample) {
     const [previous, file] = [before.files[edit.stack], composeFile(namespace, edit.stack, edit.file)];
     if (edit.incident?.kind === "restart") continue;
     expect(file).not.toEqual(previous && composeFile(namespace, edit.stack, previous));
@@ -52,8 +56,13 @@ test("each edit but a restart changes the compose file, and the reader accepts t
   }
 });
 
-test.each([1, 2, 3])("seed %i drains only workers, and ends each drain before an engine restarts", seed => {
-  const steps = [...nodeSteps(seed, 50, NODES, WORKERS)].sort(([x], [y]) => x - y).map(([, step]) => step);
-  expect(steps.map(nodeStepText).join()).toMatch(/^(drain worker-\d,activate,restart \S+?-\d,?){2}$/);
-  expect(steps.map(step => parseNodeStep(nodeStepText(step)))).toEqual(steps);
-});
+test.each([1, 2, 3])(
+  "seed %i drains only workers, and ends each drain before an engine restarts",
+  async seed => {
+    const steps = [...(await nodeSteps(seed, 50, NODES, WORKERS))]
+      .sort(([x], [y]) => x - y)
+      .map(([, step]) => step);
+    expect(steps.map(nodeStepText).join()).toMatch(/^(drain worker-\d,activate,restart \S+?-\d,?){2}$/);
+    expect(steps.map(step => parseNodeStep(nodeStepText(step)))).toEqual(steps);
+  },
+);

@@ -18,7 +18,7 @@ const PERIOD = 25;
 const DRAINED_STEPS = 4;
 
 /** The first draws of a seed are the same for any count. */
-export function draws(seed: number, count: number): Draw[] {
+export function draws(seed: number, count: number): Promise<Draw[]> {
   return fc.sample(fc.noBias(fc.tuple(fc.nat(), fc.nat())), { seed, numRuns: count });
 }
 
@@ -37,14 +37,14 @@ export function chooseEdit(situation: Situation, [kind, edit]: Draw): Edit {
 }
 
 /** Returns the node steps among `count` steps, by their index. Any node's engine restarts, but only workers are drained. */
-export function nodeSteps(
+export async function nodeSteps(
   seed: number,
   count: number,
   nodes: readonly string[],
   workers: readonly string[],
-): Map<number, NodeStep> {
+): Promise<Map<number, NodeStep>> {
   // The complement of the seed keeps these draws apart from those of its edits.
-  const steps = draws(~seed, Math.ceil(count / PERIOD)).flatMap(([time, node], period) => {
+  const steps = (await draws(~seed, Math.ceil(count / PERIOD))).flatMap(([time, node], period) => {
     const drain = period * PERIOD + 9 + (time % 4);
     return [
       [drain, { action: "drain", node: pick(workers, node) }],

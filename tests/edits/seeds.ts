@@ -41,7 +41,7 @@ export async function runSeeds(swarm: Swarm, options: SeedOptions): Promise<Resu
     };
     await Promise.all(Array.from({ length: options.parallel }, work));
   };
-  for (const [index, step] of nodeSteps(seeds[0] ?? 0, steps, swarm.nodes, swarm.workers)) {
+  for (const [index, step] of await nodeSteps(seeds[0] ?? 0, steps, swarm.nodes, swarm.workers)) {
     await editUpTo(index);
     if (isOver(options, result)) break;
     const residents = runs.map(run => run.servicesOn(step.node));
@@ -59,7 +59,7 @@ const isOver = ({ goOn }: SeedOptions, { findings }: Result) => !goOn && finding
 type Taken = string | { readonly step: NodeStep; readonly residents: readonly string[] };
 
 class SeedRun {
-  private readonly draws: readonly Draw[];
+  private readonly draws: Promise<readonly Draw[]>;
   private sequence?: Sequence;
   private taken: Taken[] = [];
 
@@ -77,7 +77,7 @@ class SeedRun {
   }
 
   public async edit(index: number): Promise<void> {
-    const draw = this.draws[index] ?? assert.fail(`there is no step ${index + 1}`);
+    const draw = (await this.draws)[index] ?? assert.fail(`there is no step ${index + 1}`);
     await this.attempt(index, async () => {
       const sequence = this.sequence ?? (await this.start());
       const edit = chooseEdit(sequence.situation, draw);

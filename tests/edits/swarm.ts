@@ -2,11 +2,11 @@
 import * as assert from "node:assert/strict";
 import { inflateSync } from "node:zlib";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import type { SshResult } from "../../lab/ssh";
 import { withCleanup } from "../../lab/with-lab";
-import { cli } from "../e2e/clients/commands";
+import { cli, type StartedCommand } from "../e2e/clients/commands";
 import { say } from "../e2e/runner/make-world";
 import type { OutputNode, World } from "../e2e/runner/world";
 import { FULL_NODE, NEWEST_FORMAT, SERVICES, STACKS } from "./model";
@@ -145,7 +145,7 @@ export class Swarm {
     return { ...body, number: Number(name.split("-")[1]) };
   }
 
-  public command(...args: string[]): execa.ExecaChildProcess {
+  public command(...args: string[]): StartedCommand {
     return execa(process.execPath, [...cli().slice(0, -1), this.program.cli, "--outputs", "-", ...args], {
       input: JSON.stringify(this.world.outputs),
       all: true,

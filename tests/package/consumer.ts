@@ -1,7 +1,7 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 import ts from "typescript";
 
 import type { Graph } from "./run-graph";
@@ -10,7 +10,7 @@ import { withWorkingTreeCopy } from "./working-tree";
 const ROOT = path.resolve(__dirname, "../..");
 
 /** What a program in TypeScript needs. */
-export const TYPESCRIPT = { "@types/node": "^20.19.43", "ts-node": "^10.9.2", typescript: "^6.0.3" };
+export const TYPESCRIPT = { "@types/node": "^26.6.13", "ts-node": "^10.9.2", typescript: "^6.0.3" };
 
 /** The package as npm makes it. */
 export interface Packed {

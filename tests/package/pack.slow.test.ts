@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 import { parse } from "yaml";
 
 import { compressedArchive } from "../../components/swarm/commands/script-archive";

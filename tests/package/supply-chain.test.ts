@@ -55,6 +55,5 @@ test("no package runs a script when it is installed, and those that would are kn
     "cpu-features",
     "protobufjs",
     "ssh2",
-    "unrs-resolver",
   ]);
 });

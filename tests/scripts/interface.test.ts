@@ -1,9 +1,8 @@
 import { spawnSync } from "node:child_process";
-import { once } from "node:events";
 import { mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
-import { Parser } from "tar";
+import { entriesSync } from "tar";
 
 import {
   BOUNDS,
@@ -102,18 +101,12 @@ test("the scripts' default time limits are those that the program assumes", () =
 });
 
 async function archivedFiles() {
-  const files: Promise<{ name: string; mtime?: number; text: string }>[] = [];
-  const parser = new Parser({
-    strict: true,
-    onReadEntry(entry) {
-      const file = { name: entry.path, mtime: entry.mtime?.getTime() };
-      files.push(entry.concat().then(data => ({ ...file, text: data.toString() })));
-    },
-  });
-  const ended = once(parser, "end");
-  parser.end(readFileSync(await scriptArchive().path));
-  await ended;
-  return Promise.all(files);
+  const entries = entriesSync(readFileSync(await scriptArchive().path), { strict: true });
+  return Array.from(entries, entry => ({
+    name: entry.path,
+    mtime: entry.mtime?.getTime(),
+    text: entry.text(),
+  }));
 }
 
 test("scripts with different contents have different times in the archive, so that Python recompiles them", async () => {

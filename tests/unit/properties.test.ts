@@ -33,8 +33,8 @@ function parsed(text: string) {
 }
 
 describe("CIDR ranges", () => {
-  test("overlap as their addresses do, whichever comes first", () => {
-    fc.assert(
+  test("overlap as their addresses do, whichever comes first", async () => {
+    await fc.assert(
       fc.property(range, range, (one, other) => {
         const shared = [...members(one)].some(address => members(other).has(address));
         expect(overlap(parsed(one.text), parsed(other.text))).toBe(shared);
@@ -43,8 +43,8 @@ describe("CIDR ranges", () => {
     );
   });
 
-  test("contain one another as their addresses do", () => {
-    fc.assert(
+  test("contain one another as their addresses do", async () => {
+    await fc.assert(
       fc.property(range, range, (outer, inner) => {
         const all = [...members(inner)].every(address => members(outer).has(address));
         expect(contains(parsed(outer.text), parsed(inner.text))).toBe(all);
@@ -52,8 +52,8 @@ describe("CIDR ranges", () => {
     );
   });
 
-  test("are networks when they start at their first address", () => {
-    fc.assert(
+  test("are networks when they start at their first address", async () => {
+    await fc.assert(
       fc.property(range, one => {
         expect(isNetworkAddress(parsed(one.text))).toBe(Math.min(...members(one)) === one.last);
       }),
@@ -72,9 +72,9 @@ describe("CIDR ranges", () => {
   );
 });
 
-test("a pool's indices are the lowest numbers that are not skipped: as many as wanted, distinct and in order", () => {
+test("a pool's indices are the lowest numbers that are not skipped: as many as wanted, distinct and in order", async () => {
   const skips = fc.array(fc.nat(40));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(60), skips, (count, skip) => {
       const found = indices(count, skip);
       expect(found).toHaveLength(count);
@@ -151,8 +151,8 @@ const soundArgs: fc.Arbitrary<SwarmClusterArgs> = fc.record(
   { requiredKeys: ["region", "managers", "firewall"] },
 );
 
-test("sound arguments have no error, and make distinct hostnames of at most 63 characters, Pulumi's suffix included", () => {
-  fc.assert(
+test("sound arguments have no error, and make distinct hostnames of at most 63 characters, Pulumi's suffix included", async () => {
+  await fc.assert(
     fc.property(name, soundArgs, (cluster, args) => {
       expect(faultsOf(cluster, args)).toEqual([]);
       const pools = Object.entries({ manager: args.managers, ...args.workers });
@@ -165,12 +165,12 @@ test("sound arguments have no error, and make distinct hostnames of at most 63 c
   );
 });
 
-test("quoted words come back from bash as they went in", () => {
+test("quoted words come back from bash as they went in", async () => {
   const words = fc.array(
     fc.string({ unit: "binary" }).filter(word => !word.includes("\0")),
     { minLength: 1 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(words, list => {
       const source = `printf '%s\\0' ${list.map(quote).join(" ")}`;
       const out = execFileSync("bash", ["--norc", "-c", source], { encoding: "utf8" });
@@ -180,8 +180,8 @@ test("quoted words come back from bash as they went in", () => {
   );
 });
 
-test("a roster does not depend on the order in which labels were written", () => {
-  fc.assert(
+test("a roster does not depend on the order in which labels were written", async () => {
+  await fc.assert(
     fc.property(fc.uniqueArray(fc.tuple(label, text), { selector: ([key]) => key }), pairs => {
       const entry = (labels: [string, string][]) =>
         rosterOf([{ id: "id", name: "web-0", availability: "active", labels: Object.fromEntries(labels) }]);

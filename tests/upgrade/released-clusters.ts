@@ -2,7 +2,7 @@
 import * as assert from "node:assert/strict";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { CliDriver } from "../../lab/drivers/cli";
 import { ask } from "../e2e/clients/account-api";

@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
 import { stacks, WITH_STACKS } from "../e2e/fixtures/with-stacks";
@@ -121,10 +121,6 @@ export function releasedProgram(version: string, dir: string): string {
     writeFileSync(path.join(dir, "components/program/config.ts"), 'export * from "../config";\n');
   }
   cpSync(path.join(ROOT, BUILD_CONTEXT), path.join(dir, BUILD_CONTEXT), { recursive: true });
-  // Without this, a released program that fails on Node.js 20 fills the machine's memory. It changes no resource.
-  const runner = `import ${JSON.stringify(path.join(ROOT, "components/common/runner"))};\n`;
-  for (const entry of [programFor({}, dir), programFor(withData(), dir)])
-    writeFileSync(entry, runner + readFileSync(entry, "utf8"));
   return programFor({}, dir);
 }
 

@@ -169,21 +169,20 @@ const RETRIES: Steps = {
 const STEPS: Steps = { ...BREAKS, ...REPLACEMENTS, ...GENERATIONS, ...RETRIES };
 
 /** Returns `length` steps, of which the first takes the quorum away. The same seed gives the same steps. */
-export function planImpatient(seed: number, length: number): string[] {
+export async function planImpatient(seed: number, length: number): Promise<string[]> {
   const anyOf = (steps: Steps) => fc.constantFrom(...Object.keys(steps));
   const commands = [REPLACEMENTS, GENERATIONS, RETRIES].map(steps => ({
     weight: 3,
     arbitrary: anyOf(steps),
   }));
   // Six consecutive seeds begin with each fault once on each size of cluster.
-  const [whom] = fc.sample(fc.constantFrom(...Object.keys(VICTIMS)), { seed, numRuns: 1 });
+  const [whom] = await fc.sample(fc.constantFrom(...Object.keys(VICTIMS)), { seed, numRuns: 1 });
   return [
     `${Object.keys(FAULTS)[seed % 3]} ${whom}`,
-    ...fc.sample(fc.oneof({ weight: 1, arbitrary: anyOf(BREAKS) }, ...commands), {
+    ...(await fc.sample(fc.noBias(fc.oneof({ weight: 1, arbitrary: anyOf(BREAKS) }, ...commands)), {
       seed,
       numRuns: length - 1,
-      unbiased: true,
-    }),
+    })),
   ];
 }
 

@@ -20,15 +20,15 @@ function modelsOf(walk: readonly string[]): Model[] {
   });
 }
 
-test("a seed gives the same walk each time, and another seed another one", () => {
-  expect(plan(7, LENGTH)).toEqual(plan(7, LENGTH));
-  expect(plan(8, LENGTH)).not.toEqual(plan(7, LENGTH));
+test("a seed gives the same walk each time, and another seed another one", async () => {
+  expect(await plan(7, LENGTH)).toEqual(await plan(7, LENGTH));
+  expect(await plan(8, LENGTH)).not.toEqual(await plan(7, LENGTH));
 });
 
-test("every configuration is sound, and only a step that deletes managers ends the quorum and raises the generation", () => {
-  fc.assert(
-    fc.property(seeds, seed => {
-      const walk = plan(seed, LENGTH);
+test("every configuration is sound, and only a step that deletes managers ends the quorum and raises the generation", async () => {
+  await fc.assert(
+    fc.property(seeds, async seed => {
+      const walk = await plan(seed, LENGTH);
       modelsOf(walk).forEach((model, i) => {
         expect(faultsOf("swarm", { region: "fra1", ...wayOut(model).asked })).toEqual([]);
         if (hasQuorum(model)) return;
@@ -41,11 +41,11 @@ test("every configuration is sound, and only a step that deletes managers ends t
   );
 });
 
-test("if steps are left out of a walk, the possible ones of the rest can be walked", () => {
+test("if steps are left out of a walk, the possible ones of the rest can be walked", async () => {
   const some = fc.array(fc.boolean(), { minLength: LENGTH, maxLength: LENGTH });
-  fc.assert(
-    fc.property(seeds, some, (seed, taken) => {
-      const numbered = plan(seed, LENGTH).map((text, i) => ({ number: i + 1, text }));
+  await fc.assert(
+    fc.property(seeds, some, async (seed, taken) => {
+      const numbered = (await plan(seed, LENGTH)).map((text, i) => ({ number: i + 1, text }));
       const rest = sensible(numbered.filter((_, i) => taken[i]));
       expect(() => modelsOf(rest.map(({ text }) => text))).not.toThrow();
       expect(sensible(numbered)).toEqual(numbered);

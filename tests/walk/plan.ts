@@ -32,8 +32,8 @@ export function find(model: Model, text: string): Step | undefined {
 }
 
 /** Returns a walk of `length` steps. The same seed gives the same walk. */
-export function plan(seed: number, length: number): string[] {
-  const [take] = fc.sample(fc.gen(), { seed, numRuns: 1 });
+export async function plan(seed: number, length: number): Promise<string[]> {
+  const [take] = await fc.sample(fc.gen(), { seed, numRuns: 1 });
   if (!take) throw new Error("fast-check gave no sample");
   const walk: string[] = [];
   let model = START;

@@ -59,7 +59,7 @@ async function main(): Promise<void> {
   speedUpPulumi();
   const driver = await chooseKind(options.driver);
   const run = await Run.begin(driver, options.results);
-  const walks = planAll(options);
+  const walks = await planAll(options);
   await withWorlds(options.lab, Math.min(options.labs, walks.length), { ...options, driver }, worlds =>
     sideBySide(walks, worlds, (one, world) => walkOne(world, one, run, options)),
   );
@@ -68,10 +68,10 @@ async function main(): Promise<void> {
 }
 
 /** Splits the steps into walks, each with the next seed. */
-function planAll({ steps, length, seed, only, impatient }: Options): Planned[] {
+function planAll({ steps, length, seed, only, impatient }: Options): Promise<Planned[]> {
   const numbers = only?.split(",").map(Number);
-  return Array.from({ length: numbers ? 1 : Math.ceil(steps / length) }, (_, i) => {
-    const whole = (impatient ? planImpatient : plan)(seed + i, Math.min(length, steps - i * length));
+  return Array.fromAsync({ length: numbers ? 1 : Math.ceil(steps / length) }, async (_, i) => {
+    const whole = await (impatient ? planImpatient : plan)(seed + i, Math.min(length, steps - i * length));
     const taken = whole
       .map((text, at) => ({ number: at + 1, text }))
       .filter(({ number }) => numbers?.includes(number) ?? true);

@@ -15,7 +15,7 @@ if [[ ${1-} == --format ]]; then
   exit
 fi
 files 'nodes-program/src/*.py' | xargs pyflakes
-PYTHONPATH=nodes-program/src lint-imports --config $CONFIG --no-cache
+PYTHONPATH=nodes-program/src lint-imports --no-cache $CONFIG
 # import-linter sees only packages, so this checks the scripts that are not in a package.
 if files ':(glob)nodes-program/src/*.py' ':!*/deploy-stack.py' ':!*/preview-stack.py' |
   xargs grep --line-number --extended-regexp '^\s*(from|import) deploy\b'; then

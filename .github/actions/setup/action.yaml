@@ -1,10 +1,11 @@
 name: setup
-description: Installs Node.js, the Pulumi CLI, Docker Compose, Traefik, Pebble and the project's packages.
+description: Installs Node.js, Python, the Pulumi CLI, Docker Compose, Traefik, Pebble and the project's packages.
 runs:
   using: composite
   steps:
     - uses: actions/setup-node@v6
-      with: { node-version: 22, cache: npm }
+      with: { node-version: 26, cache: npm }
+    - uses: actions/setup-python@v6
     - uses: pulumi/actions@v7
     # The comparison with Compose needs version 5. Root runs the tests, so it goes on the PATH, not into a home folder.
     - run: |

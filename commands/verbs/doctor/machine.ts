@@ -6,8 +6,8 @@ import { sshAgentErrors } from "../../../components/ssh/agent";
 import { WINDOWS } from "../../../components/ssh/machine";
 import { messageOf, run } from "../../common/process";
 
-/** The versions of Node.js that all dependencies support. Keep in sync with `engines` in package.json. */
-const SUPPORTED_NODE = /^(20\.(19|[2-9]\d)|22\.(1[3-9]|[2-9]\d)|(2[4-9]|[3-9]\d)\.\d+)\./;
+/** The oldest supported major version of Node.js. Keep in sync with `engines` in package.json. */
+const MIN_NODE = 26;
 /** The oldest Pulumi CLI that replaces a node when its `revision` changes. Keep in sync with Pulumi.yaml. */
 const MIN_PULUMI = "3.208.0";
 /** A web service that responds with the caller's public IP address. */
@@ -18,10 +18,9 @@ export async function checkMachine(): Promise<Check[]> {
   if (process.platform === "win32") return [WINDOWS];
 
   const { node } = process.versions;
-  // Other Node.js versions from 20 on usually work, although npm warns about them.
-  const upgradeAdvice = { todo: "Install 20.19, 22.13, 24 or later", isWarning: parseInt(node) >= 20 };
+  const upgradeAdvice = { todo: `Install version ${MIN_NODE} or later` };
   return [
-    { what: `Node.js is ${node}`, ...(SUPPORTED_NODE.test(node) ? {} : upgradeAdvice) },
+    { what: `Node.js is ${node}`, ...(parseInt(node) >= MIN_NODE ? {} : upgradeAdvice) },
     await checkPulumi(),
     await checkProgram("OpenSSH's client", "ssh", "-V"),
     ...sshAgentErrors().map(({ path, reason }) => ({

@@ -1,4 +1,4 @@
-import type * as Tar from "tar/header";
+import type * as Tar from "tar/core";
 
 export const BLOCK_BYTES = 512;
 
@@ -6,7 +6,7 @@ export const BLOCK_BYTES = 512;
 export function parseHeader(block: Buffer): Tar.Header | undefined {
   // Only an import and an export need this library, so the other `volumes` commands do not load it.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
-  const { Header } = require("tar/header") as typeof Tar;
+  const { Header } = require("tar/core") as typeof Tar;
   try {
     const header = new Header(block);
     return header.cksumValid || block.subarray(0, BLOCK_BYTES).every(byte => byte === 0) ? header : undefined;

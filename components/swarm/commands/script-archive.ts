@@ -5,7 +5,7 @@ import * as path from "node:path";
 import { gunzipSync } from "node:zlib";
 
 import { gzipSync } from "fflate";
-import { Header } from "tar/header";
+import type * as Tar from "tar/core";
 
 import { SCRIPTS } from "../../common/scripts-folder";
 
@@ -39,6 +39,9 @@ function packScripts(): Buffer {
 
 /** Returns a file's header, its content, and the zeros that fill its last block. */
 function tarEntry(name: string, data: Buffer): Buffer[] {
+  // An installed package has the archive already, so it does not load this library.
+  // eslint-disable-next-line @typescript-eslint/no-require-imports
+  const { Header } = require("tar/core") as typeof Tar;
   const header = Buffer.alloc(BLOCK_BYTES);
   const mtime = new Date(mtimeOf(data));
   new Header({ path: name, type: "File", size: data.length, mode: 0o644, uid: 0, gid: 0, mtime }).encode(

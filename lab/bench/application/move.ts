@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import * as path from "node:path";
 import { setTimeout } from "node:timers/promises";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import type { NodeOutput } from "../../../components";
 import { markdownTable, median, spread } from "../table";

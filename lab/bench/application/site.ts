@@ -2,7 +2,7 @@
 import { rm, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import type { NodeOutput } from "../../../components";
 import { labConfig, QUICK_IMAGE, type UpResult } from "../../drivers";

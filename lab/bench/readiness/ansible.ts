@@ -2,7 +2,7 @@
 import { access, readFile } from "node:fs/promises";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 const REQUIREMENTS = path.join(__dirname, "..", "contenders", "requirements.txt");
 

@@ -2,7 +2,7 @@
 import { rm, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { CliDriver, hasPulumiCli } from "../../drivers/cli";
 import { ansible } from "./ansible";

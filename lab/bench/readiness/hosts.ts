@@ -2,7 +2,7 @@
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { swarmPorts } from "../../../components/network/ports";
 import { DOCKER_MIRROR } from "../../../components/nodes/args";

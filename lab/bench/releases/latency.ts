@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa, type Subprocess } from "execa";
 
 import type { Lab } from "../../lab";
 import { timed } from "../application/site";
@@ -19,7 +19,7 @@ export async function withLatency(
   act: () => Promise<void>,
 ): Promise<void> {
   const managers = (await lab.droplets()).filter(({ hostname }) => hostname.includes("manager"));
-  const delays: execa.ExecaChildProcess[] = [];
+  const delays: Subprocess[] = [];
   try {
     for (const { hostname } of managers) {
       const script = ["python3", path.join(__dirname, "delay.py"), String(LATENCY_MS)];

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { cp, mkdir, readFile, rename, rm, symlink } from "node:fs/promises";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { checkOut, revisionOf } from "../../../tests/upgrade/released-program";
 

@@ -2,7 +2,7 @@
 import { cp, mkdir, readFile, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 import { stringify } from "yaml";
 
 import { ask } from "../../../tests/e2e/clients/account-api";

@@ -1,7 +1,7 @@
 /** Tests the cloud firewall with real packets between two network namespaces: one for a droplet, one for all other hosts. */
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa, type Subprocess } from "execa";
 
 import { needing } from "../../../tests/needs";
 import { renderRuleset } from "../../hosts/firewall-ruleset";
@@ -19,7 +19,7 @@ const OUTSIDE6 = "2001:db8::9";
 
 const ip = (...args: string[]) => execa("ip", args);
 const within = (space: string, ...command: string[]) => execa("ip", ["netns", "exec", space, ...command]);
-const servers: execa.ExecaChildProcess[] = [];
+const servers: Subprocess[] = [];
 
 beforeAll(async () => {
   for (const space of [droplet, others]) await ip("netns", "add", space);
@@ -48,7 +48,7 @@ beforeAll(async () => {
     void server.catch(() => undefined);
     await new Promise((resolve, reject) => {
       server.stdout?.once("data", resolve);
-      void server.once("exit", () => reject(new Error(`${space}: nobody answers`)));
+      server.nodeChildProcess.once("exit", () => reject(new Error(`${space}: nobody answers`)));
     });
   }
 });

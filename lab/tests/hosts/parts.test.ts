@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { needing } from "../../../tests/needs";
 import { removeData } from "../../engine/daemon";

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { needing } from "../../../tests/needs";
 import { detachLoopsBelow, loops } from "../../engine/loop";

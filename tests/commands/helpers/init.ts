@@ -118,7 +118,7 @@ beforeEach(() => {
 
   jest.spyOn(process.stdout, "write").mockImplementation(text => Boolean((printed += String(text))));
   jest.spyOn(globalThis, "fetch").mockImplementation(async (input, options) => {
-    const url = new URL(input);
+    const url = new URL(input instanceof Request ? input.url : input);
     return url.hostname === "127.0.0.1"
       ? realFetch(input, options)
       : registry(url, new Headers(options?.headers).get("authorization"));

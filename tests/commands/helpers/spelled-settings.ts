@@ -1,5 +1,5 @@
 /** Makes up settings of the right types for a table, each in one of the spellings that users may write. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { mapValues, type Tree } from "../../../components/applications/stack/compose/tree";
 import type { Argument, Table } from "../../../components/common/kinds";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parse, stringify } from "yaml";
 
 import { withSortedSecrets } from "../../../commands/pulumi/config-layout";
@@ -20,7 +20,7 @@ test("secrets on one line get separate lines", () => {
   );
 });
 
-test("sorting changes no value of any configuration", () => {
+test("sorting changes no value of any configuration", async () => {
   const { tree } = fc.letrec(tie => ({
     tree: fc.oneof(
       { maxDepth: 4 },
@@ -33,7 +33,7 @@ test("sorting changes no value of any configuration", () => {
       },
     ),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(tree, config => {
       expect(parse(withSortedSecrets(stringify({ config })))).toEqual({ config });
     }),

@@ -4,7 +4,7 @@ import { mkdirSync, rmSync } from "node:fs";
 import * as path from "node:path";
 
 import * as pulumi from "@pulumi/pulumi";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { readConfig } from "../../../commands/pulumi/config";
 import { describeExcess } from "../../../commands/pulumi/config-size";
@@ -57,7 +57,7 @@ async function settingsInProgram(values: Tree) {
 test("the CLI and the program read the same values from each spelling of valid settings", async () => {
   jest.spyOn(pulumi.log, "warn").mockResolvedValue();
   await fc.assert(
-    fc.asyncProperty(spelledSettings(KEYS), async ({ written, meant }) => {
+    fc.property(spelledSettings(KEYS), async ({ written, meant }) => {
       const own = Object.entries(written).map(([key, value]) => [`app:${key}`, value] as const);
       const values = { ...FOREIGN, ...Object.fromEntries(own) };
 

@@ -1,7 +1,7 @@
 /** The node's part of `run SERVICE COMMAND`. In place of `docker exec`, the command runs on this machine. */
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 const SCRIPT = path.join(__dirname, "../../../commands/remote/scripts/run-command.sh");
 // The script replaces itself with `docker exec FLAG --env VARIABLE CONTAINER WORDS`.

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { messageOf } from "../../../commands/common/process";
 import { setValue, unsetValue } from "../../../commands/values/change";
@@ -53,9 +53,9 @@ describe("any text survives `set`, or is refused with its cause", () => {
     ["one that is both", { ...LISTED, ...MOUNTED }, /UTF-8|libraries disagree/],
     ["a variable", { environment: { KEY: "${KEY:-default}", OTHER: "kept" } }, /UTF-8/],
     ["the compose file", { environment: { KEY: "old", OTHER: "kept" } }, /UTF-8/],
-  ])("in %s", (_, web, causes) => {
+  ])("in %s", async (_, web, causes) => {
     const start = stackWith({ web }, { "app.env": "KEY=old\nOTHER=kept\n" });
-    fc.assert(
+    await fc.assert(
       fc.property(texts, text => {
         let changed: Values;
         try {

@@ -1,12 +1,11 @@
 /** Runs the commands of `digitalocean-swarm` and of the Pulumi CLI on a world's stack. */
 import * as assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
-import { once } from "node:events";
-import { rmSync, writeFileSync } from "node:fs";
+import { rmSync, type WriteStream, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { createInterface } from "node:readline";
 
-import execa from "execa";
+import { execa, type Options, type Subprocess } from "execa";
 
 import { CliDriver } from "../../../lab/drivers/cli";
 import type { World } from "../runner/world";
@@ -25,12 +24,24 @@ export function cli(entry = CLI): string[] {
 
 /** The exit code and the output of a command. */
 export interface CommandResult {
-  readonly exitCode: number;
+  /** It is missing if a signal has ended the command. */
+  readonly exitCode?: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-export interface StartOptions extends execa.Options {
+/** With these options, a result has the output as text, and a failure does not throw. */
+type TextOptions = Readonly<{ all: true; reject: false }>;
+export type StartedCommand = Subprocess<TextOptions>;
+
+export interface StartOptions extends Pick<
+  Options,
+  "cwd" | "detached" | "env" | "stripFinalNewline" | "timeout"
+> {
+  readonly input?: string | Uint8Array;
+  readonly stdin?: "ignore" | "pipe";
+  readonly stdout?: WriteStream;
+  readonly encoding?: "latin1";
   /** Gives the command a file of the stack's outputs, with these changes, instead of the Pulumi stack. */
   readonly outputs?: Readonly<Record<string, unknown>>;
   /** The command's source file in another version of the package. */
@@ -42,8 +53,8 @@ export function startCommand(
   world: World,
   args: readonly string[],
   { outputs, entry, ...options }: StartOptions = {},
-): execa.ExecaChildProcess {
-  const start = (source: readonly string[], place: execa.Options) =>
+): StartedCommand {
+  const start = (source: readonly string[], place: StartOptions) =>
     execa(process.execPath, [...cli(entry), ...source, ...args], {
       ...place,
       all: true,
@@ -51,7 +62,7 @@ export function startCommand(
       timeout: LONGEST_MS * world.labs,
       ...options,
       env: { ...place.env, ...options.env },
-    });
+    } as TextOptions);
 
   if (!outputs) {
     assert.ok(world.driver instanceof CliDriver);
@@ -60,8 +71,11 @@ export function startCommand(
 
   const file = path.join(world.dir, `outputs-${randomUUID()}.json`);
   writeFileSync(file, JSON.stringify({ ...world.outputs, ...outputs }), { mode: 0o600 });
-  const child = start(["--outputs", file], { cwd: path.dirname(CLI), stdin: "ignore" });
-  void child.once("exit", () => rmSync(file));
+  const child = start(["--outputs", file], {
+    cwd: path.dirname(CLI),
+    stdin: options.input ? "pipe" : "ignore",
+  });
+  child.nodeChildProcess.once("exit", () => rmSync(file));
   return child;
 }
 
@@ -72,12 +86,9 @@ export async function command(
   status = 0,
   options: StartOptions = {},
 ): Promise<string> {
-  const child = startCommand(world, line.split(" "), options);
-  const exit = once(child, "exit");
-  // A command that refuses its input ends this wait before it has exited.
-  const [{ all = "" }] = await Promise.all([child, exit]);
+  const { all, exitCode } = await startCommand(world, line.split(" "), options);
   world.report(`$ ${line}\n${all}\n`);
-  assert.equal(child.exitCode, status, `${line}:\n${all}`);
+  assert.equal(exitCode, status, `${line}:\n${all}`);
   return all;
 }
 
@@ -110,10 +121,7 @@ export async function swarm(
   return { exitCode, stdout, stderr };
 }
 
-async function afterFirstLine(
-  child: execa.ExecaChildProcess,
-  act: (line: string) => Promise<void>,
-): Promise<void> {
+async function afterFirstLine(child: StartedCommand, act: (line: string) => Promise<void>): Promise<void> {
   const { stdout: input } = child;
   assert.ok(input);
   const line = new Promise<string>(resolve => createInterface({ input }).once("line", resolve));
@@ -122,7 +130,7 @@ async function afterFirstLine(
 }
 
 /** Like a terminal, this signals the whole process group. */
-function interrupt({ pid, stderr }: execa.ExecaChildProcess, pattern: RegExp): void {
+function interrupt({ pid, stderr }: StartedCommand, pattern: RegExp): void {
   assert.ok(pid && stderr);
   let printed = "";
   stderr.on("data", function watch(chunk: Buffer) {

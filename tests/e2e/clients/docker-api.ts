@@ -3,7 +3,7 @@ import { mkdir, readFile } from "node:fs/promises";
 import { request } from "node:https";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 /** A client's credentials. */
 export interface Identity {

@@ -2,7 +2,7 @@
 import type { ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 
-import execa from "execa";
+import { execa, type Options } from "execa";
 
 import { descendantsOf, ignoreIfExited, killProcess } from "../../../lab/drivers/processes";
 
@@ -27,7 +27,7 @@ export interface Measured {
  */
 export async function measured(
   [file = "", ...args]: readonly string[],
-  options: execa.Options,
+  options: Pick<Options, "cwd" | "env" | "extendEnv">,
   limits: Pick<Measured, "seconds" | "megabytes">,
   interact?: (child: ChildProcess) => void,
 ): Promise<Measured> {
@@ -39,7 +39,7 @@ export async function measured(
     reject: false,
     stdin: interact ? "pipe" : "ignore",
   });
-  interact?.(child);
+  interact?.(child.nodeChildProcess);
   const cpu = new Map<number, number>();
   let megabytes = 0;
   const timer = setInterval(() => {

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import * as path from "node:path";
 
 import { LocalWorkspace, type Stack } from "@pulumi/pulumi/automation";
-import execa from "execa";
+import { execa } from "execa";
 
 import { forThisKernel } from "../../../lab/engine/mesh";
 import type { World } from "../runner/world";
@@ -54,7 +54,7 @@ export class UserProject {
       language,
       async ({ dir }) => {
         const cwd = path.join(dir, "sdks/digitalocean-swarm");
-        for (const command of commands) await execa.command(command, { cwd, stdin: "ignore" });
+        for (const command of commands) await execa(command, { shell: true, cwd, stdin: "ignore" });
       },
       async ({ dir, pulumi }) => {
         for (const [name, text] of Object.entries({

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 const SCRIPT = path.join(__dirname, "../../../nodes-program/src/boot/daemon.py");
 const DEFAULTS = { "log-driver": "json-file", "log-opts": { "max-size": "10m" } };

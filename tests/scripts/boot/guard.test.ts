@@ -1,6 +1,6 @@
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { needing } from "../../needs";
 import { SCRIPTS } from "../helpers/fake-host";

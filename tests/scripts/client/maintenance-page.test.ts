@@ -2,7 +2,7 @@
 import * as http from "node:http";
 import { text } from "node:stream/consumers";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { SCRIPTS } from "../../../components/common/scripts-folder";
 import { passIn } from "../../../components/network/maintenance-page";

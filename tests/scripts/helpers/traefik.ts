@@ -8,10 +8,12 @@ import { tmpdir } from "node:os";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import execa from "execa";
+import { execa, type Subprocess } from "execa";
 
 import { proxyFile } from "../../../components/applications/ingress/proxy";
 import type { ProxySettings } from "../../../components/applications/ingress/traefik";
+
+type Program = Subprocess<{ all: true; reject: false }>;
 
 export const HOST = "shop.example.org";
 const LOOPBACK = "127.0.0.1";
@@ -34,7 +36,7 @@ export interface ProxyOptions extends Partial<Pick<ProxySettings, "flags">> {
 }
 
 export interface RunningProxy {
-  readonly process: execa.ExecaChildProcess;
+  readonly process: Program;
   /** The port on loopback that stands for each of the proxy's ports. */
   readonly ports: Readonly<Record<string, number>>;
   /** Returns what Traefik has printed so far. */
@@ -47,7 +49,7 @@ export interface RunningProxy {
 export class Loopback {
   private readonly folder = mkdtempSync(path.join(tmpdir(), "traefik-"));
   private readonly certificate = path.join(this.folder, "loopback.pem");
-  private readonly processes: execa.ExecaChildProcess[] = [];
+  private readonly processes: Program[] = [];
   private readonly servers: http.Server[] = [];
 
   /** Starts an application, and returns its port. */
@@ -134,10 +136,8 @@ export class Loopback {
     return { process, ports, send, log: () => log };
   }
 
-  public start(program: string, args: string[], env: NodeJS.ProcessEnv = {}): execa.ExecaChildProcess {
+  public start(program: string, args: string[], env: NodeJS.ProcessEnv = {}): Program {
     const process = execa(program, args, { env, all: true, reject: false, timeout: PROCESS_MS });
-    // execa collects the output only once it is awaited, and would miss what another listener has read by then.
-    void process.then();
     this.processes.push(process);
     return process;
   }
@@ -164,12 +164,12 @@ export async function freePort(): Promise<number> {
 /** Waits until `isReady` returns true. @throws With the process's output, if the process exits or the time is up. */
 export async function waitFor(
   subject: string,
-  process: execa.ExecaChildProcess,
+  process: Program,
   isReady: () => Promise<boolean>,
 ): Promise<void> {
   const deadline = Date.now() + WAIT_MS;
   let lastError = "";
-  while (process.exitCode === null && Date.now() < deadline) {
+  while (process.nodeChildProcess.exitCode === null && Date.now() < deadline) {
     try {
       if (await isReady()) return;
     } catch (error) {

@@ -2,7 +2,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { needing } from "../../needs";
 import { SCRIPTS } from "../helpers/fake-host";

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { overlap, parseCidr } from "../../../components/network/cidr";
 import { sampling } from "../../sampling";
@@ -52,7 +52,7 @@ describe("address pools", () => {
   });
 });
 
-test("the script and the TypeScript code agree on which ranges overlap", () => {
+test("the script and the TypeScript code agree on which ranges overlap", async () => {
   const dotted = (address: number) => [24, 16, 8, 0].map(shift => (address >>> shift) & 255).join(".");
   // The ranges are close to each other, so that many overlap.
   const range = fc
@@ -61,7 +61,7 @@ test("the script and the TypeScript code agree on which ranges overlap", () => {
       const mask = prefix === 32 ? 0xffffffff : ~(0xffffffff >>> prefix) >>> 0;
       return { mask, prefix, address: ((0x0a720000 + low) & mask) >>> 0 };
     });
-  const pairs = fc.sample(fc.tuple(range, range), sampling(300));
+  const pairs = await fc.sample(fc.tuple(range, range), sampling(300));
   const lines = pairs.map(
     ([{ address, prefix }, other]) =>
       `overlaps ${dotted(address)}/${prefix} ${other.address} ${other.mask} && echo true || echo false`,

@@ -246,7 +246,7 @@ test("a pool's lists follow the cluster's, and its other keys replace them", () 
   expect(Object.keys(rollout.pools)).toEqual(["db"]);
 });
 
-test("the CLI gets the message without a stack trace, which Node.js 20.20 may fail to colour", () => {
+test("the CLI gets the message without a stack trace", () => {
   const error = new UserError("vpc.id: is a VPC of nyc3, not of fra1");
   expect(error.stack).toBe(error.message);
   expect(inspect(error, { colors: true })).not.toContain("    at ");

@@ -1,7 +1,7 @@
 /** Runs programs that fail in Pulumi's own runner, whose debugger and error handlers a test under Jest does not have. */
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import type { Program } from "../helpers/failing-programs/programs";
 
@@ -11,7 +11,7 @@ const FAILED = 32;
 /** At most 1 GiB of data and a minute of CPU time, and no core dump. V8's debugger allocates outside the heap. */
 const LIMITS = "ulimit -d 1048576 -t 60 -c 0";
 
-async function run(main: string, env: Record<string, string>): Promise<{ exitCode: number; all?: string }> {
+async function run(main: string, env: Record<string, string>): Promise<{ exitCode?: number; all: string }> {
   const node = [
     ...["--require", "ts-node/register/transpile-only", "--conditions=digitalocean-swarm-source"],
     ...["--require", path.join(__dirname, "../helpers/failing-programs/mock-engine.ts")],

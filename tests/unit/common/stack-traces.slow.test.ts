@@ -1,6 +1,6 @@
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 /** Runs a line in a process like Pulumi's, in which ts-node is registered before the program. */
 async function stackIn(line: string, env: Record<string, string> = {}): Promise<string> {

@@ -4,7 +4,7 @@ import { readFile, rm } from "node:fs/promises";
 import * as path from "node:path";
 import { inflateSync } from "node:zlib";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { commitAll, gitIn } from "../../checkout";
 import { Outside } from "../../e2e/fixtures/outside";

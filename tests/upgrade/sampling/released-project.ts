@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 import { stringify } from "yaml";
 
 import { cli } from "../../e2e/clients/commands";

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { needing } from "../../../needs";
 import { LabAccount, StackInLab, TAG } from "../../helpers/stack-in-lab";

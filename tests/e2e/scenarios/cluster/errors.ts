@@ -4,7 +4,7 @@ import { cp, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 import { parse, stringify } from "yaml";
 
 import { QUICK_IMAGE } from "../../../../lab/drivers";
@@ -130,8 +130,7 @@ async function programsIn(folder: string, env: Readonly<Record<string, string>>)
   const project = (more: object) => ({ "Pulumi.yaml": stringify({ ...more, name: CLUSTER.name }) });
   const cloned = project({ ...(await readYaml(ROOT, "Pulumi.yaml")), main: CLUSTER.main });
 
-  // `npm run test:nodes` names a newer SDK.
-  const sdk = process.env.PULUMI_SDK ?? path.join(ROOT, "node_modules/@pulumi/pulumi");
+  const sdk = path.join(ROOT, "node_modules/@pulumi/pulumi");
   const { version } = (await readYaml(sdk, "package.json")) as { version: string };
   const dependencies = { "@pulumi/pulumi": version, ...TYPESCRIPT };
   const manifest = { name: "mine", dependencies };

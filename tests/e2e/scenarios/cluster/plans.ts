@@ -3,7 +3,7 @@ import * as assert from "node:assert/strict";
 import { mkdir, readdir } from "node:fs/promises";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { CliDriver } from "../../../../lab/drivers/cli";
 import type { UpOptions } from "../../../../lab/drivers/driver";

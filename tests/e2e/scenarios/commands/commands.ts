@@ -2,7 +2,7 @@ import * as assert from "node:assert/strict";
 import { chmodSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 import { generatePrivateKey } from "sshpk";
 
 import type { StatusReport } from "../../../../commands/verbs/status/report";
@@ -20,7 +20,7 @@ import type { OutputNode, World } from "../../runner/world";
 import { BASE, managers, workers } from "../cluster/configs";
 
 /** Returns the report of `status --json`. */
-async function status(world: World, options?: CommandOptions): Promise<StatusReport & { exitCode: number }> {
+async function status(world: World, options?: CommandOptions): Promise<StatusReport & { exitCode?: number }> {
   const { exitCode, stdout, stderr } = await swarm(world, ["status", "--json"], options);
   assert.ok(stdout.startsWith("{"), stderr);
   return { ...(JSON.parse(stdout) as StatusReport), exitCode };

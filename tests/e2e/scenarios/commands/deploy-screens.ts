@@ -1,7 +1,7 @@
 /** A release with a warning, a failed migration and a page that fails, first with one stack and then with two. */
 import * as assert from "node:assert/strict";
 
-import execa from "execa";
+import { execa } from "execa";
 import { parse, stringify } from "yaml";
 
 import type { Example } from "../../fixtures/first-example";

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { text } from "node:stream/consumers";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { ensurePrerequisites } from "../../../../lab/engine/prerequisites";
 import { run, swarm } from "../../clients/commands";

@@ -1,12 +1,11 @@
 /** `run SERVICE COMMAND` on real engines. */
 import * as assert from "node:assert/strict";
-import type { ChildProcess } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import * as path from "node:path";
 
 import { quote } from "../../../../components/common/quote";
-import { cli, run, startCommand, swarm } from "../../clients/commands";
+import { cli, run, startCommand, type StartedCommand, swarm } from "../../clients/commands";
 import type { DirectStack } from "../../clients/direct-stack";
 import { CTRL_C, Terminal } from "../../clients/terminal";
 import { deriveImage, keeper, shell, sleeper } from "../../fixtures/workloads";
@@ -19,7 +18,7 @@ const WAIT =
   "trap 'touch /data/terminated; exit' TERM; touch /data/begun; until [ -e /data/go ]; do sleep 0.2; done";
 
 /** The commands that each case has started. */
-const started = new Map<DirectStack, ChildProcess[]>();
+const started = new Map<DirectStack, StartedCommand[]>();
 
 /** Returns a case that ends its commands, even if it fails. */
 const endingCommands = (act: (stack: DirectStack) => Promise<void>) => async (stack: DirectStack) => {
@@ -37,8 +36,6 @@ async function begin(stack: DirectStack, verb: "run" | "exec", script = WAIT) {
   await stack.exec("web", "rm -f /data/begun /data/go /data/terminated");
   const args = [verb, `${stack.name}_web`, "sh", "-c", script];
   const child = startCommand(stack.world, args, { outputs: {} });
-  // Output is collected only from the first `then` on, and is lost if the process exits before that.
-  void child.then();
   started.get(stack)?.push(child);
   await stack.world.eventually(180, `the command of ${verb}`, () => stack.exec("web", "ls /data/begun"));
   // A process is also a promise, which an async function would await.
@@ -208,7 +205,6 @@ export const commandDuringBackups = endingCommands(async stack => {
   await stack.onHost(`flock ${PAUSE_LOCK} timeout 600 sh -c '${hold}' >/dev/null 2>&1 </dev/null &`);
   await world.eventually(60, "the lock to be held", () => stack.onHost("ls /tmp/held"));
   const waiting = startCommand(world, ["run", `${name}_web`, "echo", "ran"], { outputs: {} });
-  void waiting.then();
   started.get(stack)?.push(waiting);
   let printed = "";
   waiting.all?.on("data", (chunk: Buffer) => (printed += chunk.toString()));

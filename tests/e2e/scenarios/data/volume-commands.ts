@@ -1,6 +1,6 @@
 import * as assert from "node:assert/strict";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import type { StatusReport } from "../../../../commands/verbs/status/report";
 import { command, startCommand, swarm } from "../../clients/commands";

@@ -1,6 +1,6 @@
 /** Commands on a bad day, on a manager and a worker: the manager reboots, memory runs out, or a backup is damaged. */
 import * as assert from "node:assert/strict";
-import { openSync, statSync } from "node:fs";
+import { createWriteStream, openSync, statSync } from "node:fs";
 import { readdir, readFile, writeFile } from "node:fs/promises";
 
 import type { Copy } from "../../../../commands/inspect/data";
@@ -100,8 +100,7 @@ export async function stoppedServices(stack: DirectStack): Promise<void> {
   await bothHave("old");
 
   const { stderr, exitCode } = await swarm(world, ["volumes", "export", "--stop", `${name}_rows`], {
-    stdout: openSync("/dev/full", "w"),
-    all: false,
+    stdout: createWriteStream("", { fd: openSync("/dev/full", "w") }),
   });
   assert.equal(exitCode, 2);
   assert.match(stderr, /\nerror: [^\n]* is full[^\n]*$/);

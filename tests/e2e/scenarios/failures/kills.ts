@@ -1,7 +1,7 @@
 import * as assert from "node:assert/strict";
 import { truncate } from "node:fs/promises";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { CliDriver } from "../../../../lab/drivers/cli";
 import { swarm } from "../../clients/commands";

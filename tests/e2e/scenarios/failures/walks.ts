@@ -87,7 +87,8 @@ const FOUND: readonly Scenario[] = [
 export const WALKS: readonly Scenario[] = [
   {
     name: `a walk: ${STEPS} changes and faults at random, and each \`up\` keeps its promises`,
-    run: world => walk(world, plan(SEED, STEPS), (step, seconds) => world.report(`${step} (${seconds} s)\n`)),
+    run: async world =>
+      walk(world, await plan(SEED, STEPS), (step, seconds) => world.report(`${step} (${seconds} s)\n`)),
   },
   ...FOUND,
 ];

@@ -3,8 +3,8 @@ import * as assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
 
-import execa from "execa";
-import fc from "fast-check";
+import { execa } from "execa";
+import * as fc from "fast-check";
 
 import { eachOf } from "../../../../commands/common/process";
 import { InvalidPattern } from "../../../../components/applications/stack/build/dockerignore";
@@ -157,7 +157,7 @@ export const BUILD_CONTEXTS: Scenario = {
   run: world =>
     Outside.with(world, async outside => {
       const root = fs.mkdtempSync(path.join(world.dir, "contexts-"));
-      const outcomes = await eachOf([...fc.sample(context, SAMPLE).entries()], 3, ([i, sample]) =>
+      const outcomes = await eachOf([...(await fc.sample(context, SAMPLE)).entries()], 3, ([i, sample]) =>
         outcomeOf(path.join(root, String(i)), sample, outside).catch((error: unknown) => {
           say(`     context ${i}, with the patterns ${JSON.stringify(sample.patterns)}: ${String(error)}`);
           return "differ";

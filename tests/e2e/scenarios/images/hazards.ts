@@ -2,7 +2,7 @@
 import * as assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { command } from "../../clients/commands";
 import { ownAddress } from "../../clients/reader";
@@ -49,7 +49,7 @@ async function refusedUnlessRestored(app: BuiltApp): Promise<void> {
   assert.equal(await world.onControl("docker service ls --quiet"), "");
 
   const { stdout: input } = await execa("tar", ["-cC", `${world.dir}/built/web/src`, "version"], {
-    encoding: null,
+    encoding: "buffer",
   });
   await command(world, "volumes import shop_code", 0, { input });
   const restored = await app.up();

@@ -3,7 +3,7 @@ import * as assert from "node:assert/strict";
 import { cp, mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { ask } from "../../clients/account-api";
 import { pageOf, provideProxy, PROXY } from "../../clients/https";

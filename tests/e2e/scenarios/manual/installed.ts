@@ -54,7 +54,7 @@ export const INSTALLED: readonly Scenario[] = [
       UserProject.empty(world, async project => {
         await project.shell(`printf 'name: mine\\nruntime: nodejs\\n' >Pulumi.yaml
           echo '${IN_JAVASCRIPT}' >index.js
-          npm init --yes && npm install @pulumi/pulumi@3.248.0
+          npm init --yes && npm install @pulumi/pulumi@3.280.0
           npm_config_ignore_scripts=false pulumi package add ${ROOT}`);
         assert.match(String((await project.up({})).values.clusterId), /^\w{25}$/);
       }),

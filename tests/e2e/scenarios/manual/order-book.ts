@@ -76,7 +76,7 @@ export class OrderBook {
 
   private async create(storage: Storage): Promise<void> {
     const { world, reader } = this;
-    const manifest = { private: true, main: "index.js", dependencies: { "@pulumi/pulumi": "3.248.0" } };
+    const manifest = { private: true, main: "index.js", dependencies: { "@pulumi/pulumi": "3.280.0" } };
     await install(await pack(world.dir), path.join(reader.clone, "../shop/deploy"), manifest);
     await reader.enter("../shop/deploy");
     await reader.save("../compose.yaml", composeFile());

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import * as path from "node:path";
 import { createServer, type TLSSocket } from "node:tls";
 
-import execa from "execa";
+import { execa } from "execa";
 import { parseDocument, type YAMLMap } from "yaml";
 
 import { ask } from "../../clients/account-api";

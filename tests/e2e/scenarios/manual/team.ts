@@ -4,7 +4,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { stripVTControlCharacters } from "node:util";
 
-import execa from "execa";
+import { execa } from "execa";
 import { stringify } from "yaml";
 
 import { quote } from "../../../../components/common/quote";

@@ -3,7 +3,7 @@ import * as assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 import { parse, stringify } from "yaml";
 
 import { QUICK_IMAGE } from "../../../../lab/drivers";

@@ -3,7 +3,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
 import type * as pulumi from "@pulumi/pulumi";
-import execa from "execa";
+import { execa } from "execa";
 
 import type { DockerApiOutput as Outputs } from "../../../../components/swarm/docker-api/docker-api";
 import { type Attempt, checkAttempts } from "../../clients/attempts";

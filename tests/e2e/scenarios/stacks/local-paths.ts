@@ -2,7 +2,7 @@ import * as assert from "node:assert/strict";
 import { chmod, rm } from "node:fs/promises";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { save } from "../../../unit/helpers/compose/folder";
 import { command } from "../../clients/commands";
@@ -79,7 +79,7 @@ export const LOCAL_PATHS: readonly Scenario[] = [
           refused,
         ) ?? [];
       await command(world, line.trim(), 0, {
-        input: (await execa("sh", ["-c", tar], { encoding: null })).stdout,
+        input: (await execa("sh", ["-c", tar], { encoding: "buffer" })).stdout,
       });
       const { log } = await world.up(config());
       say([...new Set(log.match(/services\.\w+\.\w+: .*/g))].map(one => `       ${one}`).join("\n"));

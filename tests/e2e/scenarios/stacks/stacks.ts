@@ -1,6 +1,6 @@
 import * as assert from "node:assert/strict";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { swarm } from "../../clients/commands";
 import { poll } from "../../clients/poller";

@@ -127,7 +127,8 @@ withTraefik("without a load balancer, an open stream delays a stopping proxy by 
     port: await loopback.serve(server),
   });
   const stream = text(await send({ path: "/events" }));
-  process.kill("SIGTERM", { forceKillAfterTimeout: false });
+  // The method of execa would send SIGKILL five seconds later.
+  process.nodeChildProcess.kill("SIGTERM");
   await expect(stream).rejects.toThrow("aborted");
 
   // Each entry point logs how long it waits, so the test needs no clock.

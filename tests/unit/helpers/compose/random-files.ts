@@ -1,5 +1,5 @@
 /** Makes up compose files, overrides and env files, in the many ways in which people write them. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const some = <T>(...values: T[]) => fc.constantFrom(...values);
 const joined = (part: fc.Arbitrary<string>, maxLength: number, between = "") =>

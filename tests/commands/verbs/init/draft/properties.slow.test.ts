@@ -1,7 +1,7 @@
 /** `init` changes only what it shows. The oracle knows only the user's files and the printed list of changes. */
 import { existsSync, rmSync } from "node:fs";
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { stringify } from "yaml";
 
 import { firstDraft } from "../../../../../commands/verbs/init/application";
@@ -172,7 +172,7 @@ test(
   "values, mounts and ports change only as listed, and no uncommitted value is written in clear",
   () =>
     fc.assert(
-      fc.asyncProperty(projects, answers, async (files, typed) => {
+      fc.property(projects, answers, async (files, typed) => {
         startOver();
         save(programs.dir, files);
         // A swarm cannot mount the project's folder, so a volume stands in for it.

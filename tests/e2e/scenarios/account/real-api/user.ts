@@ -3,7 +3,7 @@ import * as assert from "node:assert/strict";
 import { readFile, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 import { parse, stringify } from "yaml";
 
 import { CliDriver } from "../../../../../lab/drivers/cli";

@@ -1,7 +1,7 @@
 /** Faults in the DigitalOcean account. */
 import * as assert from "node:assert/strict";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { QUICK_IMAGE } from "../../../../../lab/drivers";
 import { CliDriver } from "../../../../../lab/drivers/cli";

@@ -3,7 +3,7 @@ import * as assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { quote } from "../../../../../components/common/quote";
 import { CliDriver } from "../../../../../lab/drivers/cli";

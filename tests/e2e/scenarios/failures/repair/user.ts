@@ -1,7 +1,7 @@
 /** What a user does in the project's folder: edit the configuration, deploy, and run `status`. */
 import * as assert from "node:assert/strict";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { CliDriver } from "../../../../../lab/drivers/cli";
 import { storedOutputs } from "../../../../../lab/drivers/stored-outputs";

@@ -2,7 +2,7 @@
 import * as assert from "node:assert/strict";
 import * as path from "node:path";
 
-import execa from "execa";
+import { execa } from "execa";
 
 import { save } from "../../../../unit/helpers/compose/folder";
 import type { DirectStack } from "../../../clients/direct-stack";

@@ -1,6 +1,6 @@
 import * as path from "node:path";
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { needing } from "../../../../needs";
 import { sampling } from "../../../../sampling";
@@ -21,7 +21,7 @@ const TRUE_REASONS: readonly [RegExp, RegExp][] = [
 
 needing("compose")(
   "made-up stacks mean what they mean to Docker Compose, or are refused for a true reason",
-  () => {
+  async () => {
     let compared = 0;
     const property = fc.property(STACK, files =>
       inFolder(files, folder => {
@@ -39,13 +39,13 @@ needing("compose")(
         compared++;
       }),
     );
-    fc.assert(property, { seed, numRuns, endOnFailure: true });
+    await fc.assert(property, { seed, numRuns, endOnFailure: true });
     expect(compared).toBeGreaterThan(numRuns / 3);
   },
   3_600_000,
 );
 
-test("no input crashes the reader, and each refusal names a file", () => {
+test("no input crashes the reader, and each refusal names a file", async () => {
   const SIGNS = [
     ...Array.from("{}[]:,&*!#$'\"\\\n\t\0-~<|"),
     "",
@@ -72,5 +72,5 @@ test("no input crashes the reader, and each refusal names a file", () => {
     expect(errors.filter(fault => !/^[\w./]*\.(yaml|env): /.test(fault))).toEqual([]);
     if (errors.length === 0) expect(JSON.stringify(file)).not.toContain("\\u0000");
   });
-  fc.assert(property, { ...sampling(480), endOnFailure: true });
+  await fc.assert(property, { ...sampling(480), endOnFailure: true });
 }, 3_600_000);
