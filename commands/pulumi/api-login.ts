@@ -3,6 +3,6 @@ import { type ApiLogin, loginFrom } from "../../components/account/token";
 import type { ConfigEntries } from "./config";
 
 /** Returns the token and the endpoint in the configuration, or else those in the environment. */
-export function apiLoginOf(entries: ConfigEntries, env: NodeJS.ProcessEnv = process.env): ApiLogin {
+export function apiLoginOf(entries: ConfigEntries, env = process.env): ApiLogin {
   return loginFrom(key => entries[key]?.value, env);
 }

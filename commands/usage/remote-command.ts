@@ -10,7 +10,6 @@ type Verb = "exec" | "run";
  * Splits the arguments into options and the command. Options after the command's first word belong to the command.
  * @param flags - The verb's options, besides `--stack`.
  */
-// eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters
 export function parseRemoteCommand<Options extends object>(
   verb: Verb,
   words: readonly string[],

@@ -77,8 +77,8 @@ export class CliDriver implements Driver {
   public constructor(
     private readonly dir: string,
     private readonly stack: string,
-    private readonly project: Project = CLUSTER,
-    private readonly backend: string = path.join(dir, "state"),
+    private readonly project = CLUSTER,
+    private readonly backend = path.join(dir, "state"),
   ) {}
 
   public async up(config: StackConfig, options: UpOptions = {}): Promise<UpResult> {

@@ -105,11 +105,11 @@ export class RehearsalDriver implements Driver {
       stdin: "ignore",
       env: options.env,
     });
-    child.all?.on("data", (chunk: Buffer) => options.onOutput?.(chunk.toString()));
+    child.all.on("data", (chunk: Buffer) => options.onOutput?.(chunk.toString()));
     const kill = () => void child.kill("SIGKILL");
     if (options.kill?.aborted) kill();
     options.kill?.addEventListener("abort", kill);
-    const { all = "" } = await child;
+    const { all } = await child;
     options.kill?.removeEventListener("abort", kill);
     return all;
   }

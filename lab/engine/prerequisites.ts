@@ -70,7 +70,7 @@ export const NEEDS = {
 export type Report = (line: string) => void;
 
 /** Checks that this is Linux, because a droplet is a Linux container with its own systemd. @throws If it is not. */
-export function requireLinux(platform: NodeJS.Platform = process.platform): void {
+export function requireLinux(platform = process.platform): void {
   if (platform === "linux") return;
   throw new Error(
     `the lab needs Linux, but this system is ${platform}: run it in a Linux machine or VM (Debian or Ubuntu, 2 GiB of ` +

@@ -37,13 +37,11 @@ export async function runBuild({ command, environment, timeoutMs, what, report }
     env: { PATH: searchPath(), ...environment },
   });
   const tail: string[] = [];
-  if (build.all !== undefined) {
-    for await (const line of createInterface({ input: build.all })) {
-      tail.push(line);
-      if (tail.length > 20) tail.shift();
-      const step = STEPS.findIndex(([prefix]) => line.startsWith(`I: ${prefix}`));
-      if (step >= 0) report(`  ${what}, step ${step + 1} of ${STEPS.length}: ${STEPS[step]?.[1]}`);
-    }
+  for await (const line of createInterface({ input: build.all })) {
+    tail.push(line);
+    if (tail.length > 20) tail.shift();
+    const step = STEPS.findIndex(([prefix]) => line.startsWith(`I: ${prefix}`));
+    if (step >= 0) report(`  ${what}, step ${step + 1} of ${STEPS.length}: ${STEPS[step]?.[1]}`);
   }
   const result = await build;
   if (result.exitCode === 0) return;

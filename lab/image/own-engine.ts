@@ -22,9 +22,7 @@ export interface OwnEngine {
  * @returns `undefined` if the variable is not set.
  * @throws If the directory lacks a required binary.
  */
-export async function ownEngine(
-  environment: NodeJS.ProcessEnv = process.env,
-): Promise<OwnEngine | undefined> {
+export async function ownEngine(environment = process.env): Promise<OwnEngine | undefined> {
   const { SWARM_LAB_ENGINE: chosen } = environment;
   if (chosen === undefined || chosen === "") return undefined;
   const directory = path.resolve(chosen);

@@ -33,10 +33,10 @@ test.each([true, false])(
           },
         },
       );
-      cleanup.stderr?.on("data", text => {
+      cleanup.stderr.on("data", text => {
         if (!String(text).includes("Waiting")) return;
         if (destroys) rmSync(fake.at(".smoke"), { recursive: true });
-        canceled.stdin?.end("\n");
+        canceled.stdin.end("\n");
       });
       expect((await cleanup).stderr).toContain("Waiting");
       expect(fake.calls().some(call => call.includes(" destroy "))).toBe(!destroys);

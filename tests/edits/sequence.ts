@@ -99,7 +99,7 @@ export class Sequence {
   }
 
   private async command(...args: string[]): Promise<void> {
-    const { failed, all = "" } = await this.swarm.command(...args);
+    const { failed, all } = await this.swarm.command(...args);
     this.transcript += `$ digitalocean-swarm ${args.join(" ")}\n${all}\n`;
     if (failed) throw new Violation("command fails", args.join(" "));
   }

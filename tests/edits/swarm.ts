@@ -131,7 +131,7 @@ export class Swarm {
   public async move(name: string, hostname: string): Promise<{ failed: boolean; output: string }> {
     const move = this.lastMove.then(() => this.command("volumes", "move", name, hostname));
     this.lastMove = move;
-    const { failed, all = "" } = await move;
+    const { failed, all } = await move;
     return { failed, output: all };
   }
 

@@ -149,7 +149,7 @@ const REPLACEMENTS: Steps = {
   },
   "digitalocean-swarm replace manager": user =>
     user.type(async () => {
-      const { all = "", failed } = await startCommand(user.world, ["replace", "manager", "--yes"]);
+      const { all, failed } = await startCommand(user.world, ["replace", "manager", "--yes"]);
       return failed ? firstError(all) : "succeeded";
     }),
 };

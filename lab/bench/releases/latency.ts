@@ -25,10 +25,7 @@ export async function withLatency(
       const script = ["python3", path.join(__dirname, "delay.py"), String(LATENCY_MS)];
       const delay = execa("nsenter", ["--net", "--target", await pidOf(lab, hostname), ...script]);
       delays.push(delay);
-      await Promise.race([
-        delay,
-        once(delay.stdout ?? assert.fail(), "data", { signal: AbortSignal.timeout(START_MS) }),
-      ]);
+      await Promise.race([delay, once(delay.stdout, "data", { signal: AbortSignal.timeout(START_MS) })]);
     }
     for (const address of addresses) await assertDelayed(address);
     await lab.behave({ responseMs: LATENCY_MS });

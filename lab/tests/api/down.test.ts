@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import * as path from "node:path";
 
 import { stopDaemon } from "../../engine/daemon";
-import { ensureEngine, findEngine } from "../../engine/engine";
+import { type Engine, ensureEngine, findEngine } from "../../engine/engine";
 import { enginePaths, labDirectory } from "../../engine/paths";
 import { labDown } from "../../lab";
 import { ensureSettings } from "../../settings";
@@ -37,7 +37,7 @@ function engine() {
     listImages: () => Promise.resolve([]),
     listVolumes: () => Promise.resolve({ Volumes: [] }),
   };
-  return { removed, docker, engine: { docker, socket: "", ours: true } as never };
+  return { removed, docker, engine: { docker, socket: "", ours: true } as unknown as Engine };
 }
 
 test("a lab whose engine was killed is also removed from the engine's data", async () => {

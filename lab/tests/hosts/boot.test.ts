@@ -24,7 +24,10 @@ function engine(codes: readonly number[], state: { Running: boolean; ExitCode: n
     logs: () => Promise.resolve(Buffer.from(`\u0001\u0000\u0000\u0000\u0000\u0000\u0000\u0009${said}`)),
   };
   const modem = { demuxStream: () => undefined };
-  return { looks, docker: { getContainer: () => container, modem } as never };
+  return {
+    looks,
+    docker: { getContainer: () => container, modem } as unknown as Parameters<typeof awaitBoot>[0],
+  };
 }
 const RUNS = { Running: true, ExitCode: 0 };
 

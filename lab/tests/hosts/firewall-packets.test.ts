@@ -47,7 +47,7 @@ beforeAll(async () => {
     servers.push(server);
     void server.catch(() => undefined);
     await new Promise((resolve, reject) => {
-      server.stdout?.once("data", resolve);
+      server.stdout.once("data", resolve);
       server.nodeChildProcess.once("exit", () => reject(new Error(`${space}: nobody answers`)));
     });
   }

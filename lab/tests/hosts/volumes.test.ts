@@ -84,12 +84,12 @@ test("a device that is still in use is not given to the next droplet", async () 
   const first = (await loopOf("a"))?.minor;
   const user = execa("sh", ["-c", `exec 3</dev/loop${first}; echo open; read -r _`], { stdin: "pipe" });
   try {
-    await new Promise(resolve => user.stdout?.once("data", resolve));
+    await new Promise(resolve => user.stdout.once("data", resolve));
     await volumes.release(droplet("1"));
     await volumes.attach(droplet("2"), [{ id: "a", name: "a" }]);
     expect((await loopOf("a"))?.minor).not.toBe(first);
   } finally {
-    user.stdin?.end("\n");
+    user.stdin.end("\n");
     await user;
   }
 });

@@ -1,7 +1,7 @@
 /** Runs the commands of `digitalocean-swarm` and of the Pulumi CLI on a world's stack. */
 import * as assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
-import { rmSync, type WriteStream, writeFileSync } from "node:fs";
+import { rmSync, writeFileSync, type WriteStream } from "node:fs";
 import * as path from "node:path";
 import { createInterface } from "node:readline";
 
@@ -148,7 +148,7 @@ export async function pulumi(
   env: Readonly<Record<string, string>> = {},
 ): Promise<string> {
   assert.ok(world.driver instanceof CliDriver);
-  const { all = "" } = await execa("pulumi", [...args, "--stack", "lab"], {
+  const { all } = await execa("pulumi", [...args, "--stack", "lab"], {
     ...world.driver.place,
     env: { ...world.driver.place.env, ...env },
     all: true,

@@ -49,7 +49,7 @@ export async function measured(
     if (megabytes > limits.megabytes || elapsed() > limits.seconds)
       for (const { pid } of all) killProcess(pid);
   }, SAMPLE_MS);
-  const { exitCode, all: log = "" } = await child.finally(() => clearInterval(timer));
+  const { exitCode, all: log } = await child.finally(() => clearInterval(timer));
   return { exitCode, log, seconds: elapsed(), cpuSeconds: sum([...cpu.values()]), megabytes };
 }
 

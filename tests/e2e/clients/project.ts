@@ -112,7 +112,7 @@ export class UserProject {
   }
 
   private readonly pulumi = async (...args: readonly string[]): Promise<void> => {
-    const { all = "" } = await execa("pulumi", [...args, "--color", "never"], {
+    const { all } = await execa("pulumi", [...args, "--color", "never"], {
       cwd: this.dir,
       env: this.environment,
       all: true,
@@ -166,7 +166,7 @@ export class UserProject {
       all: true,
       timeout: LONGEST_MS * this.world.labs,
     });
-    run.all?.on("data", (text: Buffer) => report(text.toString()));
+    run.all.on("data", (text: Buffer) => report(text.toString()));
     return (await run).stdout;
   }
 

@@ -168,7 +168,7 @@ export class Reader {
   /** Runs commands outside the terminal. @returns their stdout. */
   public async run(commands: string): Promise<string> {
     const [unshare, ...args] = [...this.atHome, "bash", "-euo", "pipefail", "-c", commands];
-    const { all = "", stdout } = await execa(unshare, args, {
+    const { all, stdout } = await execa(unshare, args, {
       cwd: this.cwd,
       env: { ...this.environment, PULUMI_CONFIG_PASSPHRASE: PASSPHRASE },
       extendEnv: false,

@@ -118,7 +118,7 @@ export class Loopback {
     );
     const process = this.start("traefik", args, authority ? { LEGO_CA_CERTIFICATES: this.certificate } : {});
     let log = "";
-    process.all?.on("data", (chunk: Buffer) => (log += chunk.toString()));
+    process.all.on("data", (chunk: Buffer) => (log += chunk.toString()));
 
     const send: RunningProxy["send"] = (options, body) => {
       const request = (hasBalancer ? http : https).request({

@@ -187,7 +187,7 @@ test("Pulumi passes a typo in YAML or Python on to the component, which refuses 
     components: getPulumiComponents(plugin),
   });
   const { workers, ...rest } = CLUSTER;
-  const inputs = { ...rest, wrokers: workers } as never;
+  const inputs = { ...rest, wrokers: workers };
   const made = provider.construct("demo", `${packageName}:index:SwarmCluster`, inputs, {});
   const said = await made.then(String, String);
   await quiet();

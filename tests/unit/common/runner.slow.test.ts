@@ -61,7 +61,7 @@ test.each<[Program, string]>([
   ["guardAwaitedLate", "a late refusal"],
   ["failedLookup", "403 no scope for domains"],
 ])("a refusal is printed once, without a trace: %s", async (program, message) => {
-  const { exitCode, all = "" } = await runLibrary(program);
+  const { exitCode, all } = await runLibrary(program);
   expect({ exitCode, all }).toEqual({ exitCode: FAILED, all: expect.stringMatching(/^error: /) as string });
   expect(all.split(message)).toHaveLength(2);
   expect(all).not.toMatch(/ {4}at |PromiseRejectionHandledWarning/);
@@ -70,7 +70,7 @@ test.each<[Program, string]>([
 test.each<Program>(["ownErrorInApply", "ownErrorInPromise"])(
   "an error of the user's program is printed once, with its trace: %s",
   async program => {
-    const { exitCode, all = "" } = await runLibrary(program);
+    const { exitCode, all } = await runLibrary(program);
     expect({ exitCode, all }).toEqual({ exitCode: FAILED, all: expect.stringMatching(/^error: /) as string });
     expect(all.split("the program's own error")).toHaveLength(2);
     expect(all).toMatch(/at .*fail .*programs\.ts:\d+/);

@@ -12,14 +12,16 @@ const CIPHER = { cipher: "aes-256-cbc", passphrase: "a passphrase" };
 export const USABLE: Readonly<Record<string, string>> = {
   "Ed25519 in OpenSSH's form": ED25519.privateKey,
   "ECDSA in OpenSSH's form": ECDSA.privateKey,
-  "RSA in PEM (PKCS 1)": RSA.export({ type: "pkcs1", format: "pem" }).toString(),
-  "RSA in PEM (PKCS 8)": RSA.export({ type: "pkcs8", format: "pem" }).toString(),
-  "Ed25519 in PEM (PKCS 8)": generateKeyPairSync("ed25519")
-    .privateKey.export({ type: "pkcs8", format: "pem" })
-    .toString(),
-  "ECDSA in PEM (SEC 1)": generateKeyPairSync("ec", { namedCurve: "P-384" })
-    .privateKey.export({ type: "sec1", format: "pem" })
-    .toString(),
+  "RSA in PEM (PKCS 1)": RSA.export({ type: "pkcs1", format: "pem" }),
+  "RSA in PEM (PKCS 8)": RSA.export({ type: "pkcs8", format: "pem" }),
+  "Ed25519 in PEM (PKCS 8)": generateKeyPairSync("ed25519").privateKey.export({
+    type: "pkcs8",
+    format: "pem",
+  }),
+  "ECDSA in PEM (SEC 1)": generateKeyPairSync("ec", { namedCurve: "P-384" }).privateKey.export({
+    type: "sec1",
+    format: "pem",
+  }),
   "with line ends of Windows": ED25519.privateKey.replaceAll("\n", "\r\n"),
   "without its last line end": ED25519.privateKey.trim(),
 };
@@ -33,19 +35,16 @@ export const UNUSABLE: Readonly<Record<string, readonly [text: string, reason: R
     /^has a passphrase/,
   ],
   "PEM (PKCS 1) with a passphrase": [
-    RSA.export({ type: "pkcs1", format: "pem", ...CIPHER }).toString(),
+    RSA.export({ type: "pkcs1", format: "pem", ...CIPHER }),
     /^has a passphrase/,
   ],
   "PEM (PKCS 8) with a passphrase": [
-    RSA.export({ type: "pkcs8", format: "pem", ...CIPHER }).toString(),
+    RSA.export({ type: "pkcs8", format: "pem", ...CIPHER }),
     /^has a passphrase/,
   ],
-  DSA: [
-    DSA.export({ type: "pkcs8", format: "pem" }).toString(),
-    /^is of type DSA: expected an RSA, ECDSA or/,
-  ],
+  DSA: [DSA.export({ type: "pkcs8", format: "pem" }), /^is of type DSA: expected an RSA, ECDSA or/],
   "another curve": [
-    generateKeyPairSync("x25519").privateKey.export({ type: "pkcs8", format: "pem" }).toString(),
+    generateKeyPairSync("x25519").privateKey.export({ type: "pkcs8", format: "pem" }),
     /^cannot be read: it is damaged, or of a type that is not supported/,
   ],
   "PuTTY's": [

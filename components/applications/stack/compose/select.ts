@@ -105,7 +105,7 @@ function validateFile(tree: Tree, { addError }: TranslationContext): ComposeFile
       for (const { source } of service[kind] ?? []) used.add(`${kind}.${source}`);
   }
 
-  const others = mapValues({ ...tree, services: null }, (objects, kind) => {
+  const others = mapValues({ ...tree, services: null }, (objects: unknown, kind) => {
     if (!isTree(objects) || !["networks", "volumes", "configs", "secrets"].includes(kind)) return objects;
 
     const isUsedOrValid = ([name, declaration]: [string, unknown]) => {

@@ -6,14 +6,14 @@ import { CliDriver } from "../../../../lab/drivers/cli";
 import { ask } from "../../clients/account-api";
 import { swarm } from "../../clients/commands";
 import { say } from "../../runner/make-world";
-import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
+import { ofItsOwnCluster } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 
 const GPU = { size: "gpu-4000adax1-20gb" };
 const SSH_FROM = ["198.18.0.0/15"];
 
-export const LEFTOVERS: Scenario = ofItsOwnCluster(
+export const LEFTOVERS = ofItsOwnCluster(
   "leftovers: new tags can be selected, a repeated destroy succeeds, and orphans tells two clusters apart",
   async world => {
     await world.use(path.join(__dirname, "selected-pool-program.ts"));

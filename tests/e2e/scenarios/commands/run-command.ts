@@ -207,7 +207,7 @@ export const commandDuringBackups = endingCommands(async stack => {
   const waiting = startCommand(world, ["run", `${name}_web`, "echo", "ran"], { outputs: {} });
   started.get(stack)?.push(waiting);
   let printed = "";
-  waiting.all?.on("data", (chunk: Buffer) => (printed += chunk.toString()));
+  waiting.all.on("data", (chunk: Buffer) => (printed += chunk.toString()));
   await world.eventually(180, "`run` to wait for the backup", () =>
     Promise.resolve().then(() => assert.match(printed, /^waits up to .* for a backup's copy of the data\n$/)),
   );

@@ -9,14 +9,14 @@ import { ownAddress } from "../../clients/reader";
 import { BuiltApp } from "../../fixtures/built-app";
 import { inContainer } from "../../fixtures/data";
 import { Outside } from "../../fixtures/outside";
-import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
+import { ofItsOwnCluster } from "../../runner/scenario";
 import { managers } from "../cluster/configs";
 
 const MAIL_KEY = "made-up-4f9a2c71d0";
 const MESSAGES = [/copies src\/\.env into the image/, /new code never runs/, /SECRET_KEY is a sample/];
 const UNSAFE = { volumes: ["code:/src"], environment: { SECRET_KEY: "change-me" } };
 
-export const HAZARDS: Scenario = ofItsOwnCluster(
+export const HAZARDS = ofItsOwnCluster(
   "hazards: a secret in an image, a sample key and a volume over the code are refused, except in a restore",
   world =>
     Outside.with(world, async outside => {

@@ -115,7 +115,7 @@ class Checkout {
   /** Runs a script in the Pulumi project, and returns all that it printed. */
   public async run(script: string, { isQuiet = false } = {}): Promise<string> {
     const command = `digitalocean-swarm() { node ${cli().map(quote).join(" ")} "$@"; }`;
-    const { all = "" } = await execa("bash", ["-e", "-c", `${command}\n${script}`], {
+    const { all } = await execa("bash", ["-e", "-c", `${command}\n${script}`], {
       cwd: path.join(this.dir, "deploy"),
       env: {
         ...this.outside.env,

@@ -13,7 +13,7 @@ import { ask, limitDroplets } from "../../clients/account-api";
 import { ownAddress } from "../../clients/reader";
 import { pageAt } from "../../clients/traffic";
 import { Outside } from "../../fixtures/outside";
-import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
+import { ofItsOwnCluster } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { fromAddress, isSshOpen } from "./other-address";
 
@@ -61,7 +61,7 @@ const APP = {
   }),
 };
 
-export const WORKFLOW: Scenario = ofItsOwnCluster(
+export const WORKFLOW = ofItsOwnCluster(
   "workflow: runners deploy from other addresses and paths, lose their access, and go back by a revert",
   world =>
     Outside.with(world, async outside => {
@@ -155,7 +155,7 @@ class Team {
     cwd = path.join(this.dir, "own/deploy"),
     env: Env = {},
   ): Promise<string> {
-    const { stdout, all = "" } = await execa("bash", ["-e", "-c", script], {
+    const { stdout, all } = await execa("bash", ["-e", "-c", script], {
       cwd,
       env: {
         ...this.outside.env,

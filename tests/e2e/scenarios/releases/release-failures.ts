@@ -4,7 +4,6 @@ import { deployDirectly, DirectStack, onThreeNodes, sideBySide } from "../../cli
 import { must } from "../../faults/fault";
 import { newPassword } from "../../fixtures/app-stack";
 import { sleeper } from "../../fixtures/workloads";
-import type { Scenario } from "../../runner/scenario";
 import { UPGRADED_FILES } from "./cases/upgraded-files";
 import { errorAtPort } from "./cases/urls";
 import { WORKERS } from "./cases/workers";
@@ -14,7 +13,7 @@ const QUICKLY = { restart_policy: { delay: "1s" } };
 const script = (text: string, more: object = {}) => sleeper({ command: ["sh", "-c", text], ...more });
 const version = (V: number, more: object = {}) => sleeper({ environment: { V }, ...more });
 
-export const RELEASE_FAILURES: Scenario = onThreeNodes(
+export const RELEASE_FAILURES = onThreeNodes(
   "release: each kind of failure has its reason, and only the release's own failures roll it back",
   async world => {
     // It needs port 80, which the firewall opens and a later case takes.

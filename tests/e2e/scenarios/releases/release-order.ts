@@ -2,7 +2,6 @@ import * as assert from "node:assert/strict";
 
 import { type DirectStack, onManager, onThreeNodes, onWorker, sideBySide } from "../../clients/direct-stack";
 import { sleeper } from "../../fixtures/workloads";
-import type { Scenario } from "../../runner/scenario";
 import {
   commandsEndWithConnections,
   commandsOfAllKinds,
@@ -19,7 +18,7 @@ const noting = (line: string, rest: string, more: object = {}) =>
 const events = async (stack: DirectStack) =>
   (await stack.exec("api", "cat /log/events; : >/log/events")).split("\n");
 
-export const RELEASE_ORDER: Scenario = onThreeNodes(
+export const RELEASE_ORDER = onThreeNodes(
   "release: migrations and steps run once and in order, and `up` waits until all is as the file says",
   world =>
     sideBySide(world, {

@@ -11,7 +11,7 @@ import { awaiting } from "../../fixtures/public-images/images";
 import { onRegistry, privateRegistry } from "../../fixtures/registry";
 import { FOREVER, onNode, shell, sleeper } from "../../fixtures/workloads";
 import { say } from "../../runner/make-world";
-import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
+import { ofItsOwnCluster } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 import { assetVersions } from "./cases/asset-versions";
@@ -43,7 +43,7 @@ class Images {
   }
 }
 
-export const RELEASE_VISITORS: Scenario = ofItsOwnCluster(
+export const RELEASE_VISITORS = ofItsOwnCluster(
   "release: one-offs are awaited, rollbacks are prompt, and visitors get no 404",
   async world => {
     await provideProxy(world, /manager/);

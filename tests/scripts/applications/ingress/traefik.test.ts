@@ -132,7 +132,7 @@ withTraefik("without a load balancer, an open stream delays a stopping proxy by 
   await expect(stream).rejects.toThrow("aborted");
 
   // Each entry point logs how long it waits, so the test needs no clock.
-  const { all = "", exitCode } = await process;
+  const { all, exitCode } = await process;
   const waits = [...all.matchAll(/Waiting (\S+) seconds before killing connections/g)];
   expect(waits.map(([, time]) => time)).toEqual(["1s", "1s"]);
   expect(exitCode).toBe(0);

@@ -126,7 +126,7 @@ const EDITS = casesOf({
     inject: expireToken,
     says: [/the API token has expired or was revoked\.\s+Create a token .* and deploy/],
     async follow(cluster) {
-      const { all: refusal = "" } = await startCommand(cluster.world, ["deploy", "--yes"], {
+      const { all: refusal } = await startCommand(cluster.world, ["deploy", "--yes"], {
         env: cluster.env,
       });
       cluster.world.report(refusal);

@@ -79,11 +79,11 @@ const passwordReset = (name: string): Fault => ({
   async follow({ world }) {
     // This process has no terminal, so ssh must be told to request one.
     const login = startCommand(world, ["ssh", name, "-tt"], { timeout: 120_000 });
-    login.stdout?.on("data", (text: Buffer) => {
-      if (/current password: $/i.test(String(text))) login.stdin?.write("from-the-email\n");
-      if (/new password: $/i.test(String(text))) login.stdin?.write("a-Longer-phrase-71\n");
+    login.stdout.on("data", (text: Buffer) => {
+      if (/current password: $/i.test(String(text))) login.stdin.write("from-the-email\n");
+      if (/new password: $/i.test(String(text))) login.stdin.write("a-Longer-phrase-71\n");
     });
-    assert.match((await login).all ?? "", /password updated successfully/);
+    assert.match((await login).all, /password updated successfully/);
   },
   undo: onNode(name, "chage --lastday -1 root"),
 });

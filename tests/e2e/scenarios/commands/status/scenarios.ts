@@ -3,12 +3,12 @@ import { hasFile } from "../../../fixtures/data";
 import { DOMAIN } from "../../../fixtures/ingress-app/app";
 import { runTables } from "../../../fixtures/status-cases";
 import { Cluster } from "../../../fixtures/status-cluster";
-import { lastOfItsCluster, type Scenario } from "../../../runner/scenario";
+import { lastOfItsCluster } from "../../../runner/scenario";
 import { ACCOUNT_FAULTS, LOST_MANAGER } from "./account-faults";
 import { FALSE_ALARMS, grow } from "./false-alarms";
 import { HOST_FAULTS } from "./host-faults";
 
-export const STATUS: Scenario = lastOfItsCluster({
+export const STATUS = lastOfItsCluster({
   name: "status: each fault is named, its advice works, and there is no false alarm",
   account: "new",
   async run(world) {

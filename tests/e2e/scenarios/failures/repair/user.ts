@@ -38,7 +38,7 @@ async function execute({ world }: Cluster, words: readonly string[]): Promise<Ra
   const [program, ...args] = ASKS.test(line) ? [...words, "--yes"] : words;
   const options = { stdin: "ignore", all: true, reject: false, timeout: LONGEST_MS * world.labs } as const;
 
-  const { exitCode, all: output = "" } = await (program === "pulumi"
+  const { exitCode, all: output } = await (program === "pulumi"
     ? execa(program, [...args, "--stack", "lab"], { ...driver.place, ...options })
     : startCommand(world, args, options));
   assert.ok(!output.includes("SWMTKN-"), `\`${line}\` has printed a join token`);
