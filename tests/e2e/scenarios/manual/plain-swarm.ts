@@ -212,10 +212,10 @@ async function unitTest(reader: Reader): Promise<void> {
   await reader.follow(SWARM_PAGE, "Test your program");
   assert.match(reader.shown, /pass 1\b/);
 
-  // docs/program.md advises this variable, and the page has just written a tsconfig.json.
+  // docs/program.md advises this variable, and the page has just installed its own ts-node.
   await reader.run("PULUMI_NODEJS_TRANSPILE_ONLY=true pulumi preview --expect-no-changes");
 
-  await reader.run("sed -i /node:test/d index.test.ts");
+  await reader.run("sed -i s,node:test,@jest/globals, index.test.ts");
   await reader.follow(SWARM_PAGE, "With Jest");
   assert.match(stripVTControlCharacters(reader.shown), /Tests: +1 passed, 1 total/);
 }
