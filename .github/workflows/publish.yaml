@@ -26,8 +26,6 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 26
-      - name: Trusted publishing needs npm 11.5.1 or newer
-        run: npm install --global "npm@^11.5.1"
       - name: The tag must be the package's version
         run: test "$GITHUB_REF_NAME" = "v$(jq -r .version package.json)"
       - run: npm ci

@@ -13,7 +13,6 @@ const STUBBED_MODULES = {
   "@pulumi/pulumi/automation": {},
   "@pulumi/pulumi/runtime/closure/v8Hooks": {
     isInitializedAsync: async () => {},
-    getSessionAsync: async () => ({ post() {} }),
   },
   "source-map-support/register": {},
 };

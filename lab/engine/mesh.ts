@@ -1,14 +1,12 @@
 /** The routing mesh and the virtual addresses of services need IPVS in this machine's kernel, which the droplets share. */
-import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
+
+import { execa } from "execa";
 
 /** Returns whether the kernel supports IPVS. Loads the kernel modules first, because droplets cannot load them. */
 export async function hasMesh(): Promise<boolean> {
-  // Ignore modprobe's result, because it can fail even though IPVS is built into the kernel. Use execFile instead of execa:
-  // if modprobe is not installed, execa would keep this process alive until the timeout.
-  await new Promise(resolve =>
-    execFile("modprobe", ["--all", "ip_vs", "ip_vs_rr", "xt_ipvs"], { timeout: 60_000 }, resolve),
-  );
+  // Ignore modprobe's result, because it can fail even though IPVS is built into the kernel.
+  await execa("modprobe", ["--all", "ip_vs", "ip_vs_rr", "xt_ipvs"], { reject: false, timeout: 60_000 });
   return existsSync("/proc/net/ip_vs");
 }
 

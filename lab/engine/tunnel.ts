@@ -1,6 +1,7 @@
 /** Encrypted overlay networks need ESP and the modules of their tunnel in this machine's kernel, which the droplets share. */
-import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
+
+import { execa } from "execa";
 
 import { NO_FALLBACK_TUNNELS, raise } from "./kernel";
 import type { Report } from "./prerequisites";
@@ -19,9 +20,11 @@ export async function loadTunnelModules(report: Report): Promise<void> {
     report(`could not load ${MODULES.join(", ")}: encrypted overlay networks will not work`);
 }
 
-/** Returns whether modprobe succeeds. Like mesh.ts, this avoids execa, because modprobe may not be installed. */
-function modprobe(...flags: readonly string[]): Promise<boolean> {
-  return new Promise(resolve =>
-    execFile("modprobe", [...flags, "--all", ...MODULES], { timeout: 60_000 }, error => resolve(!error)),
-  );
+/** Returns whether modprobe is installed and succeeds. */
+async function modprobe(...flags: readonly string[]): Promise<boolean> {
+  const { failed } = await execa("modprobe", [...flags, "--all", ...MODULES], {
+    reject: false,
+    timeout: 60_000,
+  });
+  return !failed;
 }

@@ -33,6 +33,7 @@ export async function runBuild({ command, environment, timeoutMs, what, report }
     buffer: false,
     reject: false,
     stdin: "ignore",
+    killDescendants: true,
     timeout: timeoutMs,
     env: { PATH: searchPath(), ...environment },
   });

@@ -8,7 +8,6 @@ interface Manifest {
   readonly dependencies: Readonly<Record<string, string>>;
   readonly peerDependencies: Readonly<Record<string, string>>;
   readonly devDependencies: Readonly<Record<string, string>>;
-  readonly overrides: Readonly<Record<string, string>>;
 }
 interface Lock {
   readonly packages: Readonly<
@@ -23,7 +22,7 @@ const EXACT = /^\d+\.\d+\.\d+$/;
 
 test("versions of the packages for development are exact", () => {
   const lab = JSON.parse(read("lab/package.json")) as Manifest;
-  const all = { ...lab.devDependencies, ...manifest.devDependencies, ...manifest.overrides };
+  const all = { ...lab.devDependencies, ...manifest.devDependencies };
   expect(Object.entries(all).filter(([, version]) => !EXACT.test(version))).toEqual([]);
 });
 

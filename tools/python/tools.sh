@@ -4,7 +4,7 @@ HERE=tools/python
 TOOLS=$PWD/node_modules/.cache/python-$1
 REQUIREMENTS=$HERE/requirements-$1.txt
 
-if ! cmp -s "$REQUIREMENTS" "$TOOLS/requirements.txt"; then
+if ! cmp -s "$REQUIREMENTS" "$TOOLS/requirements.txt" || [[ $("$TOOLS/bin/python3" -V) != "$(python3 -V)" ]]; then
   python3 -m venv --clear "$TOOLS"
   "$TOOLS/bin/pip" install --quiet --disable-pip-version-check --no-compile --requirement "$REQUIREMENTS"
   cp "$REQUIREMENTS" "$TOOLS/requirements.txt"

@@ -100,19 +100,9 @@ async function install(dir: string, runProgram: RunProgram): Promise<void> {
 
   // --prefix keeps npm away from the application's own workspaces.
   const npm = (...args: string[]) => runProgram("npm", [...args, "--prefix", dir, "--loglevel=error"]);
-  if (fs.existsSync(path.join(PACKAGE_ROOT, "tools/build.ts")))
-    await npm("pack", "--ignore-scripts=false", PACKAGE_ROOT);
-  else {
-    // npm 10 runs `prepare` despite --ignore-scripts, and an installed package cannot be built again.
-    const copy = path.join(dir, "package");
-    fs.cpSync(PACKAGE_ROOT, copy, {
-      recursive: true,
-      filter: file => path.basename(file) !== "node_modules",
-    });
-    fs.writeFileSync(path.join(copy, "package.json"), JSON.stringify({ ...MANIFEST, scripts: {} }, null, 2));
-    await npm("pack", copy);
-    fs.rmSync(copy, { recursive: true });
-  }
+  // A clone must be built first. An installed package is built already, and lacks the build's script.
+  const isInstalled = !fs.existsSync(path.join(PACKAGE_ROOT, "tools/build.ts"));
+  await npm("pack", `--ignore-scripts=${isInstalled}`, PACKAGE_ROOT);
   await npm("install", "--package-lock", "--no-audit", `./${TARBALL}`);
 }
 

@@ -52,7 +52,10 @@ async function byPipe({ ssh }: Site, from: NodeOutput, to: NodeOutput): Promise<
     words.map(word => `'${word.replaceAll("'", "'\\''")}'`).join(" ");
   const send = quoted([...ssh(from), `tar -C ${VOLUME} -c .`]);
   const receive = quoted([...ssh(to), "mkdir /var/tmp/copy && tar -C /var/tmp/copy -x"]);
-  await execa("bash", ["-o", "pipefail", "-c", `${send} | ${receive}`], { timeout: TIMEOUT_MS });
+  await execa("bash", ["-o", "pipefail", "-c", `${send} | ${receive}`], {
+    killDescendants: true,
+    timeout: TIMEOUT_MS,
+  });
 }
 
 /** Runs `volumes move`, and returns the peak memory of its process, in MB. */
@@ -66,7 +69,11 @@ async function byCommand({ cluster }: Site, to: NodeOutput): Promise<number> {
     "shop_rows",
     to.name,
   ];
-  const child = execa(process.execPath, args, { ...cluster.place, timeout: TIMEOUT_MS });
+  const child = execa(process.execPath, args, {
+    ...cluster.place,
+    killDescendants: true,
+    timeout: TIMEOUT_MS,
+  });
   let kilobytes = 0;
   while (!(await Promise.race([child, setTimeout(200)]))) {
     // Ignore read errors, because the process may exit at any moment.

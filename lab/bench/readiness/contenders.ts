@@ -44,7 +44,9 @@ function script(name: string, file: string, install: Contender["install"]): Cont
           .join("\n"),
         SSH: sshCommand(hosts).join(" "),
       };
-      return timed(() => execa("bash", [path.join(FILES, file)], { env, timeout: TIMEOUT_MS }));
+      return timed(() =>
+        execa("bash", [path.join(FILES, file)], { env, killDescendants: true, timeout: TIMEOUT_MS }),
+      );
     },
   };
 }
@@ -52,7 +54,11 @@ function script(name: string, file: string, install: Contender["install"]): Cont
 /** Installs Docker on a host, as soon as the host accepts SSH logins. */
 async function installOn(hosts: BenchHosts, { publicAddress }: BenchHost, mirror: string): Promise<void> {
   const env = { SSH: sshCommand(hosts).join(" "), HOST: `root@${publicAddress}`, DOCKER_MIRROR: mirror };
-  await execa("bash", [path.join(FILES, "install-on.sh")], { env, timeout: TIMEOUT_MS });
+  await execa("bash", [path.join(FILES, "install-on.sh")], {
+    env,
+    killDescendants: true,
+    timeout: TIMEOUT_MS,
+  });
 }
 
 const installInParallel: Contender["install"] = (hosts, mirror) =>

@@ -172,6 +172,14 @@ export class Project {
 
   private async run(commands: string): Promise<string> {
     const { cwd, env } = this;
-    return (await execa("sh", ["-ec", commands], { cwd, env, stdin: "ignore", timeout: SETUP_MS })).stdout;
+    return (
+      await execa("sh", ["-ec", commands], {
+        cwd,
+        env,
+        stdin: "ignore",
+        killDescendants: true,
+        timeout: SETUP_MS,
+      })
+    ).stdout;
   }
 }

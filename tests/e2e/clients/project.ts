@@ -159,11 +159,12 @@ export class UserProject {
   /** Runs commands in the project's folder, with the lab's token on stdin for any that prompts for one. */
   public async shell(commands: string): Promise<string> {
     const { lab, report } = this.world;
-    // Writing the token from here would fail with EPIPE if the commands have already exited.
-    const run = execa("bash", ["-euo", "pipefail", "-c", `exec <<<'${lab.token}'\n${commands}`], {
+    const run = execa("bash", ["-euo", "pipefail", "-c", commands], {
+      input: `${lab.token}\n`,
       cwd: this.dir,
       env: { ...this.environment, DIGITALOCEAN_API_URL: lab.endpoint },
       all: true,
+      killDescendants: true,
       timeout: LONGEST_MS * this.world.labs,
     });
     run.all.on("data", (text: Buffer) => report(text.toString()));

@@ -174,6 +174,7 @@ export class Reader {
       extendEnv: false,
       all: true,
       stdin: "ignore",
+      killDescendants: true,
       timeout: LONGEST * this.world.labs,
     });
     this.world.report(all);

@@ -131,6 +131,7 @@ class Checkout {
       },
       all: true,
       stdin: "ignore",
+      killDescendants: true,
       timeout: 20 * 60_000 * this.world.labs,
     });
     if (!isQuiet) this.world.report(`${path.basename(this.dir)}$ ${script}\n${all}\n`);

@@ -168,6 +168,7 @@ class Team {
       },
       all: true,
       stdin: "ignore",
+      killDescendants: true,
       timeout: 20 * 60_000 * this.world.labs,
     });
     this.world.report(all);

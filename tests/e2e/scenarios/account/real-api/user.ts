@@ -44,7 +44,13 @@ export async function deployFails(world: World): Promise<string> {
 export async function shell(world: World, line: string, env: NodeJS.ProcessEnv = {}): Promise<void> {
   assert.ok(world.driver instanceof CliDriver);
   const { cwd, env: stackEnv } = world.driver.place;
-  const options = { cwd, env: { ...stackEnv, ...env }, all: true, timeout: 900_000 * world.labs };
+  const options = {
+    cwd,
+    env: { ...stackEnv, ...env },
+    all: true,
+    killDescendants: true,
+    timeout: 900_000 * world.labs,
+  };
   world.report((await execa("bash", ["-c", line], options)).all ?? "");
 }
 

@@ -93,6 +93,11 @@ export async function paste(world: World, line: string): Promise<string> {
   assert.ok(world.driver instanceof CliDriver);
   const command = [process.execPath, ...cli(), "--stack", "lab"].map(quote).join(" ");
   const script = `set -o pipefail; digitalocean-swarm() { ${command} "$@"; }; ${line}`;
-  const options = { ...world.driver.place, stdin: "ignore", timeout: 300_000 * world.labs } as const;
+  const options = {
+    ...world.driver.place,
+    stdin: "ignore",
+    killDescendants: true,
+    timeout: 300_000 * world.labs,
+  } as const;
   return (await execa("bash", ["--norc", "-c", script], options)).stdout;
 }
