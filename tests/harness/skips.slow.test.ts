@@ -8,7 +8,8 @@ test.each([
   [{ CI: "true", EXPECTED_SKIPS: "pulumi" }, 1],
   [{ CI: "true", EXPECTED_SKIPS: "pulumi,python" }, 0],
 ])("a run without Python names what it left out, and with %j exits with %i", (env, expected) => {
-  const args = [require.resolve("jest/bin/jest"), "--config", "tests/jest.config.mjs", FILE];
+  const flags = ["--experimental-vm-modules", "--disable-warning=ExperimentalWarning"];
+  const args = [...flags, require.resolve("jest/bin/jest"), "--config", "tests/jest.config.mjs", FILE];
   const { status, stderr } = spawnSync(process.execPath, args, {
     cwd: path.join(__dirname, "../.."),
     env: { ...env, PATH: "/nowhere" },

@@ -56,7 +56,6 @@ test.each<[Program, string]>([
   ["arguments", "a swarm needs a manager"],
   ["guard", "no droplets of the size s-no-such-size"],
   ["guardAfterWarning", "no droplets of the size s-no-such-size"],
-  ["guardAfterOwnWarning", "no droplets of the size s-no-such-size"],
   ["guardAfterProgram", "no droplets of the size s-no-such-size"],
   ["guardAwaitedLate", "a late refusal"],
   ["failedLookup", "403 no scope for domains"],
@@ -64,6 +63,15 @@ test.each<[Program, string]>([
   const { exitCode, all } = await runLibrary(program);
   expect({ exitCode, all }).toEqual({ exitCode: FAILED, all: expect.stringMatching(/^error: /) as string });
   expect(all.split(message)).toHaveLength(2);
+  expect(all).not.toMatch(/ {4}at |PromiseRejectionHandledWarning/);
+});
+
+// The SDK cannot deliver a message about a refused resource, so it prints that message and all later ones itself.
+test("a refusal and the program's own warning about the refused cluster are both printed, without a trace", async () => {
+  const { exitCode, all } = await runLibrary("guardAfterOwnWarning");
+  expect(exitCode).toBe(FAILED);
+  expect(all).toContain("the program's own warning");
+  expect(all).toMatch(/^error: .*DigitalOcean would refuse.*\n.*no droplets of the size s-no-such-size/m);
   expect(all).not.toMatch(/ {4}at |PromiseRejectionHandledWarning/);
 });
 

@@ -28,20 +28,17 @@ test("any other error has its trace", async () => {
   expect(await stackIn("console.log(new Error().stack)")).toContain("\n    at ");
 });
 
-test("a resource's position in the source is found", async () => {
-  const line =
-    'console.log(require("@pulumi/pulumi").Resource.callsites().some(({ file = "" }) => file.includes("resource")))';
-  expect(await stackIn(line)).toBe("true");
-});
-
-test("the state gets one stack frame for this package's resources, and the whole trace for others", async () => {
+test("the state gets the trace of this package's resources up to their position, and the whole trace of others", async () => {
   const said = await stackIn(`
-    require("@pulumi/pulumi/runtime/resource").registerResource = (...args) => console.log(args[10].length);
+    require("@pulumi/pulumi/runtime/resource").registerResource = (...args) =>
+      console.log(JSON.stringify({ position: args[9]?.uri, later: args[10].length - 1 - args[10].indexOf(args[9]) }));
     require("./components/swarm/commands/script-copy").copyScripts("ours", { connection: {}, triggers: [] }, {});
     new (require("@pulumi/command").local.Command)("theirs", {})`);
-  const [ours, theirs] = said.split("\n").map(Number);
-  expect(ours).toBe(1);
-  expect(theirs).toBeGreaterThan(1);
+  const [ours, theirs] = said
+    .split("\n")
+    .map(line => JSON.parse(line) as { position?: string; later: number });
+  expect(ours).toEqual({ position: expect.stringMatching(/script-copy\.ts$/) as string, later: 0 });
+  expect(theirs?.later).toBeGreaterThan(0);
 });
 
 test("the package leaves the stack traces alone in a process that Pulumi has not started", async () => {
