@@ -127,7 +127,7 @@ export type Engine = (
 export async function startRecording(options: MockOptions = {}, engine?: Engine): Promise<Recording> {
   // Pulumi takes a stack trace for every promise and resource, and Jest maps each to its source. That takes two thirds of the time.
   Error.stackTraceLimit = 0;
-  Object.assign(pulumi.Resource, { callsites: () => [] });
+  Object.assign(jest.requireActual<object>("@pulumi/pulumi/runtime/stackTrace"), { getStackTrace: () => [] });
   // `SSH_AUTH_SOCK` of this machine may name an SSH agent that is gone.
   delete process.env.SSH_AUTH_SOCK;
   const resources: Recorded[] = [];
@@ -140,7 +140,11 @@ export async function startRecording(options: MockOptions = {}, engine?: Engine)
       newResource: async args => {
         const resource = resources.findLast(({ type, name }) => type === args.type && name === args.name);
         if (options.slow?.includes(args.name)) await stillness.reached(args.name);
-        const create = async () => mocks.newResource(args);
+        // In an update, Pulumi's mocks turn an unknown secret into one without a value, which the SDK refuses as an output.
+        const inputs = Object.entries(args.inputs as object).filter(
+          ([, value]) => pulumi.runtime.unwrapRpcSecret(value) !== undefined,
+        );
+        const create = async () => mocks.newResource({ ...args, inputs: Object.fromEntries(inputs) });
         return engine && resource && args.custom ? engine(resource, create) : create();
       },
       call: args => {
