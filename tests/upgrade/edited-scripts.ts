@@ -10,6 +10,7 @@ const PROGRAM = [
   "index.ts",
   "package.json",
   "tsconfig.json",
+  "tools/use-sucrase.cjs",
   "components",
   SCRIPTS,
   path.relative(ROOT, WITH_STACKS),

@@ -80,7 +80,7 @@ export class UserProject {
     const make = async ({ dir }: UserProject) => {
       // All examples are copied, because one may use the files of another.
       await copyExamples(path.dirname(dir));
-      for (const file of ["package.json", "tsconfig.json"])
+      for (const file of ["package.json", "tsconfig.json", "tools/use-sucrase.cjs"])
         await cp(path.join(ROOT, file), path.join(dir, "..", file));
       for (const folder of ["node_modules", "components", "commands", "nodes-program"])
         await symlink(path.join(ROOT, folder), path.join(dir, "..", folder));
