@@ -1,4 +1,4 @@
-/** Jest's environment for Node.js, changed so that a worker's test files cost less. */
+/** Jest's environment for Node.js, in a worker that compiles each module only once. */
 import vm from "node:vm";
 
 import { TestEnvironment } from "jest-environment-node";

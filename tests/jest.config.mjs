@@ -1,3 +1,4 @@
+// Some packages are ES modules only. Jest loads those only under `node --experimental-vm-modules`, which `test:unit` passes.
 import process from "node:process";
 
 // These tests run the nodes' scripts and the lab, so they need Linux.

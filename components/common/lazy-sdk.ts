@@ -14,17 +14,17 @@ export const runner = Object.keys(require.cache).find(file =>
 );
 
 /** The functions that the SDK exports from that module. */
-const FUNCTIONS = ["serializeFunction", "serializeFunctionAsync"];
+const FUNCTIONS: readonly (string | symbol)[] = ["serializeFunction", "serializeFunctionAsync"];
 
 type Exports = Record<string | symbol, unknown>;
 
 if (runner) {
   const file = path.join(runner, "../../../runtime/closure/serializeClosure.js");
-  if (existsSync(file) && !require.cache[file]) postpone(file, FUNCTIONS);
+  if (existsSync(file) && !require.cache[file]) postpone(file);
 }
 
-/** Puts a placeholder into the module cache. Any use but reading one of `functions` loads the real module. */
-function postpone(file: string, functions: readonly (string | symbol)[]): void {
+/** Puts a placeholder into the module cache. Any use but reading one of `FUNCTIONS` loads the real module. */
+function postpone(file: string): void {
   const placeholder = new Module(file);
   const load = (): Exports => {
     if (require.cache[file] === placeholder) Reflect.deleteProperty(require.cache, file);
@@ -32,7 +32,7 @@ function postpone(file: string, functions: readonly (string | symbol)[]): void {
   };
   const handler: ProxyHandler<Exports> = {
     get: (_, key) =>
-      functions.includes(key)
+      FUNCTIONS.includes(key)
         ? (...args: unknown[]) => (load()[key] as (...all: unknown[]) => unknown)(...args)
         : load()[key],
     ownKeys: () => Object.keys(load()),

@@ -3,10 +3,11 @@
 HERE=tools/python
 TOOLS=$PWD/node_modules/.cache/python-$1
 REQUIREMENTS=$HERE/requirements-$1.txt
+WANTED=$(python3 -V && cat "$REQUIREMENTS")
 
-if ! cmp -s "$REQUIREMENTS" "$TOOLS/requirements.txt" || [[ $("$TOOLS/bin/python3" -V) != "$(python3 -V)" ]]; then
+if [[ ! -e $TOOLS/installed || $(<"$TOOLS/installed") != "$WANTED" ]]; then
   python3 -m venv --clear "$TOOLS"
   "$TOOLS/bin/pip" install --quiet --disable-pip-version-check --no-compile --requirement "$REQUIREMENTS"
-  cp "$REQUIREMENTS" "$TOOLS/requirements.txt"
+  echo "$WANTED" >"$TOOLS/installed"
 fi
 PATH=$TOOLS/bin:$PATH
