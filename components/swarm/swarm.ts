@@ -6,6 +6,7 @@ import type { Lenient } from "../common/lenient";
 import { sortUnknownKeys } from "../common/misplaced";
 import { Reader } from "../common/reader";
 import { orLastValue } from "../common/skipped";
+import { withPlainUnknowns } from "../common/unknown-secrets";
 import { followAliases } from "../last-state/components";
 import { afterExclusionCheck } from "../last-state/exclusions";
 import { afterSettingsCheck, ignoredSettingsOutput } from "../last-state/ignored-settings";
@@ -110,7 +111,7 @@ export class Swarm extends pulumi.ComponentResource {
       "internal" in args ? { ...args, ...args.internal } : resolveArgs(name, args as SwarmArgs, unknownKeys);
     const { misplaced, unknown } = sortUnknownKeys(unknownKeys, args, SWARM);
     const identity = { type: "Swarm", name, errorPrefix: `Swarm "${name}"` } as const;
-    const aliasedOpts = followAliases("swarm", opts);
+    const aliasedOpts = followAliases("swarm", withPlainUnknowns(opts));
     super(
       "digitalocean-swarm:index:Swarm",
       name,

@@ -8,6 +8,7 @@ import { log, logMessage } from "../../common/log";
 import { sortUnknownKeys } from "../../common/misplaced";
 import { integer, Reader } from "../../common/reader";
 import { type DeclaredService, known, stackDeployments, stackServices } from "../../common/run";
+import { withPlainUnknowns } from "../../common/unknown-secrets";
 import { adviceOf } from "../../last-state/advice";
 import { followAliases } from "../../last-state/components";
 import { historyOf, registerStack } from "../../last-state/stacks";
@@ -54,7 +55,7 @@ export class SwarmStack extends pulumi.ComponentResource {
     integer(parsedArgs.timeoutSeconds, [10, 86_400], reader.at("timeoutSeconds"));
     reader.errors.push(...surroundings().machineErrors());
     reader.raise();
-    super("digitalocean-swarm:index:SwarmStack", name, {}, followAliases("stack", opts));
+    super("digitalocean-swarm:index:SwarmStack", name, {}, followAliases("stack", withPlainUnknowns(opts)));
     introduceProgram();
     if (!proxyStacks().has(name)) logMessage(undefined, { kind: "declared-stack", text: name });
     const { misplaced, unknown } = sortUnknownKeys(ignored, parsedArgs, STACK);

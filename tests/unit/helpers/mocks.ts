@@ -140,11 +140,7 @@ export async function startRecording(options: MockOptions = {}, engine?: Engine)
       newResource: async args => {
         const resource = resources.findLast(({ type, name }) => type === args.type && name === args.name);
         if (options.slow?.includes(args.name)) await stillness.reached(args.name);
-        // In an update, Pulumi's mocks turn an unknown secret into one without a value, which the SDK refuses as an output.
-        const inputs = Object.entries(args.inputs as object).filter(
-          ([, value]) => pulumi.runtime.unwrapRpcSecret(value) !== undefined,
-        );
-        const create = async () => mocks.newResource({ ...args, inputs: Object.fromEntries(inputs) });
+        const create = async () => mocks.newResource(args);
         return engine && resource && args.custom ? engine(resource, create) : create();
       },
       call: args => {

@@ -115,13 +115,21 @@ export function planViolations(preview: Update, update: Update): string[] {
         ] as const,
       ]),
     ];
-    return comparisons
+    const differences = comparisons
       .filter(([, expected, found]) => !matches(expected, found))
       .map(
         ([what, expected, found]) =>
           `${key}, ${what}: ${JSON.stringify(expected)} became ${JSON.stringify(found)}`,
       );
+    return [...differences, ...unknownSecrets(planned).map(path => `${key}, ${path}: is planned as empty`)];
   });
+}
+
+/** Returns the inputs of a Command that are both secret and unknown, which its provider takes for empty values. */
+function unknownSecrets({ type, inputs, secrets }: Recorded): string[] {
+  const valueAt = (path: string) =>
+    path.match(/[^.[\]]+/g)?.reduce<unknown>((value, key) => Reflect.get(value as object, key), inputs);
+  return type.startsWith("command:") ? secrets.filter(path => valueAt(path) === UNKNOWN) : [];
 }
 
 /** Compares two values. An unknown part of the planned value matches anything. */
