@@ -45,11 +45,13 @@ export const RECONCILE: readonly Scenario[] = [
       await demoted(world, "manager-2");
       for (const { nodeId } of removed) await world.onControl(`docker node rm --force ${nodeId}`);
       await engineReports(world, "manager-2", "LocalNodeState", "error", 180);
-      // The fault lasts until the host has left. Otherwise it may or may not become a hidden manager, which `up` cannot remove.
-      await Promise.all([
-        world.up(reconciled("after-removal")),
-        engineReports(world, "manager-2", "LocalNodeState", "inactive", 180).then(heal),
-      ]);
+      // A host keeps its state as long as it could not join again.
+      assert.match(
+        await world.upFails(reconciled("after-removal")),
+        /manager-2: error: .* keeps its state, because its connections .* fail/,
+      );
+      await heal();
+      await world.up(reconciled("after-removal"));
       for (const { name, nodeId } of removed) assert.notEqual(world.node(name).nodeId, nodeId);
     },
     { from: GROWN },

@@ -135,7 +135,10 @@ export const LOCAL_PATHS: readonly Scenario[] = [
         services: { web: sleeper({ volumes: [mount], tmpfs: "/run:exec" }) },
         volumes: { data: null },
       };
-      await world.up({ managers: managers(1), workers: {} });
+      await world.up({
+        managers: managers(1, { image: await imageKey(world, "lab-docker-26-1") }),
+        workers: {},
+      });
       assert.match(
         await new AppStack(world, "old").upFails(file),
         /a subpath needs Docker 28, and a node has 26/,

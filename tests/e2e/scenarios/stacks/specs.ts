@@ -85,7 +85,9 @@ export const SPECS: readonly Scenario[] = ["20.10", "26.1", "newest"].map(series
       await deployAsReleased(world, "shop", FILE);
       const [ofClient, tasks] = [await specs(world), await taskIds(world)];
 
-      assert.match(await deploy(world), /plan: no task changes/);
+      const takeover = await deploy(world);
+      assert.deepEqual(await specs(world), ofClient);
+      assert.match(takeover, /plan: no task changes/);
       assert.equal(await taskIds(world), tasks);
 
       await world.onControl("docker stack services --quiet shop | xargs docker service rm");
