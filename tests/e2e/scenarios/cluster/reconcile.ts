@@ -1,7 +1,7 @@
 import * as assert from "node:assert/strict";
 
 import { members, settled, wellFormed } from "../../clients/swarm";
-import { must } from "../../faults/fault";
+import { leader, must } from "../../faults/fault";
 import { drop, NO_NEW_CONNECTIONS } from "../../faults/network";
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
@@ -51,10 +51,13 @@ export const RECONCILE: readonly Scenario[] = [
         /manager-2: error: .* keeps its state, because its connections .* fail/,
       );
       await heal();
-      await world.up(reconciled("after-removal"));
+      const { log } = await world.up(reconciled("after-removal"));
+      // The removed manager may have rejoined the Raft group meanwhile. docs/troubleshooting.md has this advice.
+      if (/warning: the removed manager at \S+ still counts toward the quorum/.test(log))
+        await must(world, await leader(world), "systemctl restart docker");
       for (const { name, nodeId } of removed) assert.notEqual(world.node(name).nodeId, nodeId);
     },
-    { from: GROWN },
+    { from: GROWN, elections: 1 },
   ),
   faulty(
     "a manager demoted by hand, and a worker promoted: each has its role again with another `reconcile`",

@@ -77,7 +77,6 @@ export const LIKE_COMPOSE: readonly Scenario[] = [
         assert.equal(seen, "NoNewPrivs:\t1\n1770");
         const { hostname, id } = await stack.container("web");
         assert.match((await world.lab.exec(hostname, ["docker", "inspect", id])).stdout, /"label=disable"/);
-        await stack.refuses(web({ tmpfs: "/t:exec" }), /`exec` needs Docker 27, and a node has 26/);
       },
       async check(stack) {
         for (const node of ["manager-0", "worker-0"])

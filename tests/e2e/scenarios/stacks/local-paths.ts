@@ -139,10 +139,9 @@ export const LOCAL_PATHS: readonly Scenario[] = [
         managers: managers(1, { image: await imageKey(world, "lab-docker-26-1") }),
         workers: {},
       });
-      assert.match(
-        await new AppStack(world, "old").upFails(file),
-        /a subpath needs Docker 28, and a node has 26/,
-      );
+      const refusal = await new AppStack(world, "old").upFails(file);
+      assert.match(refusal, /a subpath needs Docker 28, and a node has 26/);
+      assert.match(refusal, /`exec` needs Docker 27, and a node has 26/);
       await world.destroy();
       await world.up({
         managers: managers(1, { image: await imageKey(world, "lab-docker-newest") }),

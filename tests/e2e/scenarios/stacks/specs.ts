@@ -16,7 +16,11 @@ const idle = { image: "lab/workload:1", command: "sleep 100000", stop_signal: "S
 /** Services without a lifecycle default, whose specs must be exactly those of Docker's client. */
 const PLAIN = {
   first: { ...withAllKeys(0), restart: "always" },
-  second: withAllKeys(1),
+  // `docker stack deploy` needs this constraint to put the reader of a volume beside its writer. Otherwise the takeover moves it there.
+  second: {
+    ...withAllKeys(1),
+    deploy: { ...(withAllKeys(1).deploy as object), placement: { constraints: ["node.role == worker"] } },
+  },
   forms: {
     ...idle,
     image: "docker.io/library/busybox:1.37",
