@@ -87,12 +87,12 @@ export const SPECS: readonly Scenario[] = ["20.10", "26.1", "newest"].map(series
       await world.up({ managers: managers(1, { image }), workers: workers(1) });
       provideBusybox(world);
       await deployAsReleased(world, "shop", FILE);
-      const [ofClient, tasks] = [await specs(world), await taskIds(world)];
+      const [ofClient, tasks] = [await specs(world), await listTasks(world)];
 
       const takeover = await deploy(world);
       assert.deepEqual(await specs(world), ofClient);
       assert.match(takeover, /plan: no task changes/);
-      assert.equal(await taskIds(world), tasks);
+      assert.equal(await listTasks(world), tasks);
 
       await world.onControl("docker stack services --quiet shop | xargs docker service rm");
       await deploy(world);
@@ -109,7 +109,8 @@ async function deploy(world: World): Promise<string> {
   return stderr;
 }
 
-const taskIds = (world: World) => world.onControl("docker stack ps --quiet shop | sort");
+const listTasks = (world: World) =>
+  world.onControl("docker stack ps --format '{{.Name}} {{.ID}}' shop | sort");
 
 /** Returns the specs of the plain services, without what the client does not know of or writes in any order. */
 async function specs(world: World): Promise<unknown> {
