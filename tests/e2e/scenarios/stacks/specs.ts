@@ -109,8 +109,9 @@ async function deploy(world: World): Promise<string> {
   return stderr;
 }
 
+/** Leaves out the tasks of removed `pre_start` hooks, which Docker lists for a while under the ID of their service. */
 const listTasks = (world: World) =>
-  world.onControl("docker stack ps --format '{{.Name}} {{.ID}}' shop | sort");
+  world.onControl("docker stack ps --format '{{.Name}} {{.ID}}' shop | grep ^shop_ | sort");
 
 /** Returns the specs of the plain services, without what the client does not know of or writes in any order. */
 async function specs(world: World): Promise<unknown> {
