@@ -6,6 +6,8 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 
+import * as pulumi from "@pulumi/pulumi";
+
 import type { StackConfig } from "../../lab/drivers";
 import { CliDriver, type Project } from "../../lab/drivers/cli";
 import { KEPT_STACK, type KeptState } from "./kept-state";
@@ -99,6 +101,29 @@ function fitted(kept: KeptState): string {
   return text;
 }
 
+/**
+ * The kept states come from a build of DigitalOcean's provider that was older than its version says. Returns a state as the
+ * published provider stores it, with an `action` in each firewall rule, and with its token as a secret.
+ */
+function asPublishedProviderStores(kept: KeptState): KeptState {
+  const copy = structuredClone(kept);
+  const { resources } = copy.state.deployment as { resources: Resource[] };
+  for (const { type, inputs = {}, outputs = {} } of resources)
+    for (const values of [inputs, outputs] as Record<string, unknown>[]) {
+      if (type === "digitalocean:index/firewall:Firewall")
+        for (const rule of [values.inboundRules ?? [], values.outboundRules ?? []].flat() as {
+          action?: string;
+        }[])
+          rule.action ??= "allow";
+      if (type === "pulumi:providers:digitalocean" && typeof values.token === "string")
+        values.token = {
+          [pulumi.runtime.specialSigKey]: pulumi.runtime.specialSecretSig,
+          plaintext: JSON.stringify(values.token),
+        };
+    }
+  return copy;
+}
+
 /** Imports a kept state into a new Pulumi stack, and calls `act` with the configuration and the environment for its runs. */
 export async function onKeptState<Result>(
   kept: KeptState,
@@ -119,7 +144,9 @@ export async function onKeptState<Result>(
     const lab = kept.config["digitalocean:apiEndpoint"] as string;
     const here = `http://127.0.0.1:${(api.address() as AddressInfo).port}`;
     // The state has the API's address, too.
-    const { config, state } = JSON.parse(fitted(kept).replaceAll(lab, here)) as KeptState;
+    const { config, state } = JSON.parse(
+      fitted(asPublishedProviderStores(kept)).replaceAll(lab, here),
+    ) as KeptState;
     const driver = new CliDriver(path.join(dir, "stack"), KEPT_STACK, project);
     await driver.importState(state);
 
