@@ -1,7 +1,8 @@
 import * as assert from "node:assert/strict";
 
 import { findSecrets, outputSecrets } from "../../clients/secrets";
-import { settled } from "../../clients/swarm";
+import { must } from "../../faults/fault";
+import { drop, NO_NEW_CONNECTIONS } from "../../faults/network";
 import { secured } from "../../fixtures/secured-cluster";
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
@@ -36,15 +37,11 @@ async function audit(world: World): Promise<void> {
 
 async function failedJoin(world: World, base: object): Promise<string> {
   const node = world.node("worker-1");
-  await world.inside(node, "systemctl stop docker.socket docker");
-  const log = await world.upFails({
-    ...base,
-    swarm: { autolock: true, reconcile: "while-down" },
-    timeouts: { boot: 5 },
-  });
-  assert.match(log, /worker-1: error: the Docker engine does not answer/);
-  assert.equal((await world.inside(node, "systemctl start docker")).code, 0);
-  await settled(world);
+  await must(world, node, "docker swarm leave");
+  const heal = await drop(world, node, NO_NEW_CONNECTIONS);
+  const log = await world.upFails({ ...base, swarm: { autolock: true, reconcile: "while-cut-off" } });
+  assert.match(log, /worker-1: error: .*2377/);
+  await heal();
   return log;
 }
 
