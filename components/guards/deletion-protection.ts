@@ -77,7 +77,15 @@ async function setProtectionMarker(
 ): Promise<void> {
   const name = `${namePrefix}-deletionProtection`;
   const wasOn = (await protectedMarkers(parent)).includes(name);
-  if (resources ?? wasOn) new Marker(name, { parent, protect: Boolean(resources), dependsOn: resources });
+  if (!resources && !wasOn) return;
+
+  const marker = new Marker(name, { parent, protect: Boolean(resources), dependsOn: resources });
+  // With `--continue-on-error`, Pulumi skips the marker after a failure. Unless the program fails too, Pulumi then deletes
+  // a removed stack that the marker still depends on, which corrupts the state.
+  if (await marker.wasSkipped())
+    throw new UserError(
+      `${namePrefix} has \`deletionProtection\`, so an update that has failed deletes nothing, despite \`--continue-on-error\`. Fix the other error, and run \`pulumi up\` again`,
+    );
 }
 
 /**
@@ -85,10 +93,16 @@ async function setProtectionMarker(
  * wait for all custom resources of their cluster, and the marker waits for the stacks.
  */
 class Marker extends pulumi.ComponentResource {
+  /** Has no value. Pulumi's SDK adds an Output for each input, and leaves it unknown if the resource was skipped. */
+  declare private readonly registration?: pulumi.Output<undefined>;
+
   public constructor(name: string, opts: pulumi.ComponentResourceOptions) {
-    super("digitalocean-swarm:index:DeletionProtection", name, {}, opts);
-    // With `--continue-on-error`, Pulumi skips the marker after a failure, and this call ends the update with an error. Keep
-    // it: Pulumi 3.259 would go on to delete a removed stack that the marker still depends on, which corrupts the state.
+    super("digitalocean-swarm:index:DeletionProtection", name, { registration: undefined }, opts);
     this.registerOutputs({ isOn: opts.protect });
+  }
+
+  public async wasSkipped(): Promise<boolean> {
+    const isKnown = await known(pulumi.output(this.registration).apply(() => true));
+    return !isKnown && !pulumi.runtime.isDryRun();
   }
 }
