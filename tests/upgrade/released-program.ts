@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
 import { stacks, WITH_STACKS } from "../e2e/fixtures/with-stacks";
@@ -104,6 +104,15 @@ export function checkOut(version: string, dir: string): void {
   });
   if (status !== 0) throw new Error(`git did not give the program of ${version}: ${stderr}`);
   symlinkSync(path.join(ROOT, "node_modules"), path.join(dir, "node_modules"));
+  // The build of a version up to 0.12.0 calls execa 5.
+  const build = path.join(dir, "tools/build.ts");
+  if (existsSync(build))
+    writeFileSync(
+      build,
+      readFileSync(build, "utf8")
+        .replace("import execa ", "import { execaSync } ")
+        .replace("execa.sync(", "execaSync("),
+    );
 }
 
 /**
