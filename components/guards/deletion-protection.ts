@@ -6,6 +6,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "../common/errors";
+import { engineLacks } from "../common/engine-resources";
 import { known } from "../common/run";
 import { protectedMarkers, unguardedRemovals } from "../last-state/protection";
 import type { Wanted } from "./wanted";
@@ -82,7 +83,7 @@ async function setProtectionMarker(
   const marker = new Marker(name, { parent, protect: Boolean(resources), dependsOn: resources });
   // With `--continue-on-error`, Pulumi skips the marker after a failure. Unless the program fails too, Pulumi then deletes
   // a removed stack that the marker still depends on, which corrupts the state.
-  if (await marker.wasSkipped())
+  if (wasOn && !pulumi.runtime.isDryRun() && (await engineLacks(marker)))
     throw new UserError(
       `${namePrefix} has \`deletionProtection\`, so an update that has failed deletes nothing, despite \`--continue-on-error\`. Fix the other error, and run \`pulumi up\` again`,
     );
@@ -93,16 +94,8 @@ async function setProtectionMarker(
  * wait for all custom resources of their cluster, and the marker waits for the stacks.
  */
 class Marker extends pulumi.ComponentResource {
-  /** Has no value. Pulumi's SDK adds an Output for each input, and leaves it unknown if the resource was skipped. */
-  declare private readonly registration?: pulumi.Output<undefined>;
-
   public constructor(name: string, opts: pulumi.ComponentResourceOptions) {
-    super("digitalocean-swarm:index:DeletionProtection", name, { registration: undefined }, opts);
+    super("digitalocean-swarm:index:DeletionProtection", name, {}, opts);
     this.registerOutputs({ isOn: opts.protect });
-  }
-
-  public async wasSkipped(): Promise<boolean> {
-    const isKnown = await known(pulumi.output(this.registration).apply(() => true));
-    return !isKnown && !pulumi.runtime.isDryRun();
   }
 }

@@ -10,7 +10,7 @@ import type { ExistingCluster } from "../account/existing-cluster";
 import { API_URL, loginFrom } from "../account/token";
 import { reasonOf } from "../common/errors";
 import { log } from "../common/log";
-import { providerOf } from "../common/provider-of";
+import { providerOf } from "../common/engine-resources";
 import { isStartedByCli } from "../surroundings/engine";
 
 const TIMEOUT_MS = 30_000;

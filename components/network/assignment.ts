@@ -6,7 +6,7 @@ import * as digitalocean from "@pulumi/digitalocean";
 import type * as pulumi from "@pulumi/pulumi";
 
 import { lateOptions } from "../common/late-options";
-import { providerOf } from "../common/provider-of";
+import { providerOf } from "../common/engine-resources";
 import { known } from "../common/run";
 import { mayBeUnrecorded } from "../last-state/assignments";
 import { assignmentRetries } from "./assignment-retries";

@@ -7,7 +7,7 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
-import { providerOf } from "../common/provider-of";
+import { providerOf } from "../common/engine-resources";
 import { oncePerRun } from "../common/run";
 
 export const IP_PROVIDER = "digitalocean-swarm-reserved-ips";

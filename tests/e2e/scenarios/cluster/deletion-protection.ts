@@ -110,12 +110,15 @@ async function protectedRemoval(world: World): Promise<void> {
   await world.up({ ...removed, stacks: { wiki: { ...stack(), removeVolumes: false }, blog: stack() } });
   assert.deepEqual(await containerOf(world, "wiki_db"), container);
   await hasFile(world, "wiki_db");
+  // These runs leave the marker alone, which is no failure.
+  await pulumi(world, ["up", "--yes", "--skip-preview", "--target", "**Firewall::swarm"]);
+  await pulumi(world, ["refresh", "--yes", "--skip-preview", "--run-program"]);
 
   await world.upFails({ ...removed, stacks: { blog: stack({ command: "false" }) } });
   // One stack fails while another is removed. The state must stay valid, and protected.
   await assert.rejects(
     pulumi(world, ["up", "--yes", "--skip-preview", "--continue-on-error"]),
-    /stack blog: error/,
+    /stack blog: error[^]*an update that has failed deletes nothing/,
   );
   await assert.rejects(pulumi(world, ["destroy", "--yes"]), /swarm-deletionProtection" cannot be deleted/);
 

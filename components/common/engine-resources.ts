@@ -1,4 +1,4 @@
-/** Asks Pulumi's engine for the provider of a resource. The program itself cannot see a provider that a transform has set. */
+/** Asks Pulumi's engine what the program itself cannot see of a resource, such as a provider that a transform has set. */
 import * as pulumi from "@pulumi/pulumi";
 
 import { isDefaultProvider } from "./default-provider";
@@ -27,5 +27,16 @@ export async function providerOf(resource: pulumi.CustomResource): Promise<UsedP
     // With `--continue-on-error`, the program goes on after the resource's creation has failed.
     void log.debug(`could not read the provider of ${resourceUrn}: ${reasonOf(error)}`);
     return undefined;
+  }
+}
+
+/** Waits until a resource is registered, and returns whether this run has left it out, as it does after a dependency has failed. */
+export async function engineLacks(resource: pulumi.Resource): Promise<boolean> {
+  try {
+    await pulumi.runtime.invoke(GET_RESOURCE, { urn: await known(resource.urn) });
+    return false;
+  } catch (error) {
+    if (!reasonOf(error).includes("unknown resource")) throw error;
+    return true;
   }
 }
