@@ -5,8 +5,8 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import { UserError } from "../common/errors";
 import { engineLacks } from "../common/engine-resources";
+import { UserError } from "../common/errors";
 import { known } from "../common/run";
 import { protectedMarkers, unguardedRemovals } from "../last-state/protection";
 import type { Wanted } from "./wanted";

@@ -8,9 +8,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { type AccountDroplet, removedTagMessage } from "../account/checks";
 import type { ExistingCluster } from "../account/existing-cluster";
 import { API_URL, loginFrom } from "../account/token";
+import { providerOf } from "../common/engine-resources";
 import { reasonOf } from "../common/errors";
 import { log } from "../common/log";
-import { providerOf } from "../common/engine-resources";
 import { isStartedByCli } from "../surroundings/engine";
 
 const TIMEOUT_MS = 30_000;

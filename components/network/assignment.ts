@@ -5,8 +5,8 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { lateOptions } from "../common/late-options";
 import { providerOf } from "../common/engine-resources";
+import { lateOptions } from "../common/late-options";
 import { known } from "../common/run";
 import { mayBeUnrecorded } from "../last-state/assignments";
 import { assignmentRetries } from "./assignment-retries";
