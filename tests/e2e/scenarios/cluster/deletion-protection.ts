@@ -112,7 +112,9 @@ async function protectedRemoval(world: World): Promise<void> {
   await hasFile(world, "wiki_db");
   // These runs leave the marker alone, which is no failure.
   await pulumi(world, ["up", "--yes", "--skip-preview", "--target", "**Firewall::swarm"]);
+  await pulumi(world, ["up", "--yes", "--exclude", "**SwarmStack::blog", "--exclude-dependents"]);
   await pulumi(world, ["refresh", "--yes", "--skip-preview", "--run-program"]);
+  await pulumi(world, ["up", "--yes", "--skip-preview", "--refresh", "--run-program"]);
 
   await world.upFails({ ...removed, stacks: { blog: stack({ command: "false" }) } });
   // One stack fails while another is removed. The state must stay valid, and protected.
