@@ -52,6 +52,8 @@ jobs:
             command: npm run edits -- --seed "$SEED" --seeds 5 --steps 50 --shrink-minutes 5
           - name: damage
             command: 'DAMAGE_SEED="$SEED" DAMAGE_BREAKS=4 npm run e2e -- --no-skips --grep "repair: after random"'
+          - name: damage to databases
+            command: 'DAMAGE_SEED="$SEED" DAMAGE_BREAKS=4 npm run e2e -- --no-skips --grep "repair: after damage"'
     steps:
       - uses: actions/checkout@v6
       - uses: ./.github/actions/setup

@@ -12,8 +12,8 @@ import type { Round } from "./follow";
 import { nodesExcept, remember } from "./unchanged";
 
 const SEED = process.env.DAMAGE_SEED ?? "1";
-/** A sample ends when this many damages have broken each node. */
-const BREAKS_PER_NODE = Number(process.env.DAMAGE_BREAKS ?? 4);
+/** A sample ends when this many damages have broken each node. The nightly run takes larger samples, with new seeds. */
+const BREAKS_PER_NODE = Number(process.env.DAMAGE_BREAKS ?? 1);
 
 /** What may be damaged. */
 export interface Targets {
