@@ -191,7 +191,7 @@ async function twoVolumes(stack: DirectStack): Promise<void> {
     assert.equal(await sql(stack, "SELECT count(*) FROM orders UNION SELECT count(*) FROM items"), "1000"),
   );
   assert.equal(await command(world, advised(log, /digitalocean-swarm (run \S+)/)), "migrated");
-  assert.match(await command(world, "run shop_db", 2), /is a service; .* shop_migrate/);
+  assert.match(await command(world, "run shop_db", 2), /is a service, so add a command.* shop_migrate/);
   const runs = () => world.onControl("docker service ps --quiet shop_migrate");
   const before = await runs();
   await stack.deploy(file);
