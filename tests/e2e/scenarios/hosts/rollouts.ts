@@ -208,6 +208,11 @@ export const ROLLOUTS: readonly Scenario[] = [
       const config = { managers: managers(1), workers: workers(0), securityUpdates: "on" };
       await world.up({ ...config, maintenance: "spring" });
       const node = world.node("manager-0");
+      // apt's first daily job installs unattended-upgrades, and the lab masks that job's timer.
+      await must(world, node, "systemctl start --no-block apt-daily-upgrade.service");
+      await world.eventually(300, "the first daily update to finish", () =>
+        must(world, node, "command -v unattended-upgrade && ! systemctl list-jobs | grep apt-daily"),
+      );
       const holder = `systemd-run --quiet --collect --unit=holder --property=RuntimeMaxSec=900 python3 -c '${HOLDER}'`;
       await must(world, node, holder);
       await world.eventually(60, "the locks to be held", async () => {
