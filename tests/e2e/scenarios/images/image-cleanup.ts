@@ -31,6 +31,10 @@ export const IMAGE_CLEANUP: readonly Scenario[] = [
         world,
         `systemctl is-active ${UNIT}.timer
         docker login --username me --password lab ${closed}
+        docker pull ${closed}/web:broken
+        by_digest=$(docker image inspect --format '{{index .RepoDigests 0}}' ${closed}/web:broken)
+        docker image rm ${closed}/web:broken
+        docker pull "$by_digest"
         docker pull ${closed}/web:1
         docker create --name used ${closed}/web:2
         for name in ${open}/public ${open}/lost built; do docker commit --change "LABEL name=$name" used $name:1; done
@@ -38,8 +42,15 @@ export const IMAGE_CLEANUP: readonly Scenario[] = [
         docker push ${open}/lost:1`,
       );
       await onRegistry(world, "rm -r /srv/open/docker/registry/v2/repositories/lost");
-      const kept = ["built:1", "lost:1", "web:2", "workload:1"];
-      const all = [...kept, "public:1", "web:1"].sort();
+      const all = ["built:1", "lost:1", "public:1", "web:1", "web:2", "web:<none>", "workload:1"];
+      // In containerd's store, only a pull by digest, as a swarm makes it, proves that an image is from a private registry.
+      const store = await onWorker(world, "docker info --format '{{.DriverStatus}}'");
+      const removed = [
+        "public:1",
+        "web:<none>",
+        ...(store.includes("io.containerd.snapshotter") ? [] : ["web:1"]),
+      ];
+      const kept = all.filter(name => !removed.includes(name));
       assert.deepEqual(await imagesAfter(world, 13), all);
 
       await world.up({ ...config, imageCleanup: { days: 30 } });
