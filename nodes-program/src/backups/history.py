@@ -140,7 +140,8 @@ def read_copy(settings: Settings, keys: Sequence[str]) -> dict[str, RepositoryHi
 
     times = [snapshot.time for history in histories.values() for snapshot in history.snapshots]
     key = current_key(keys[0], keys)
-    if (good := result.get("good", 0)) > max(times, default=0) and histories[key].is_readable:
+    # LEGACY: version 0.6.0 stored a fraction of a second, which the time of a snapshot lacks.
+    if (good := int(result.get("good", 0))) > max(times, default=0) and histories[key].is_readable:
         message = f"the backup of {name_in_key(key)} of {iso_time(good)} is damaged or gone"
         histories[key] = replace(histories[key], gaps=[Gap(key, good, good, message), *histories[key].gaps])
     return histories

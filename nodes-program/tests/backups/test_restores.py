@@ -1,5 +1,6 @@
 """What a node restores with the real restic, from a healthy bucket and from a damaged one."""
 
+import json
 import os
 import random
 from types import SimpleNamespace
@@ -133,6 +134,17 @@ def test_a_volume_whose_backups_cannot_be_listed_does_not_start_empty(restic_nod
 
     cluster, asked = Cluster(), request({"db": service("data")})
     assert with_bucket_facts("", asked, cluster.swarm, Facts(), cluster.plan(asked)).in_bucket == {NAME}
+
+
+@pytest.mark.parametrize(("later", "gaps"), [(0.4, 0), (1.4, 1)])
+def test_a_result_with_a_fraction_of_a_second_names_the_backup_of_that_second(restic_node, later, gaps):
+    node = restic_node
+    back_up(node, {"day": "monday"})
+    [key] = node.bucket.keys(f"^{PREFIX}/results/")
+    result = json.loads(node.bucket.objects[key])
+    node.bucket.objects[key] = json.dumps(result | {"good": result["good"] + later}).encode()
+
+    assert len(node.request("list_backups", names=[], prefix="").reply["gaps"]) == gaps
 
 
 def test_a_repository_that_was_set_aside_blocks_nothing(restic_node):
