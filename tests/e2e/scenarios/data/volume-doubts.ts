@@ -30,6 +30,7 @@ const bank = (job: object = {}) => ({
   services: {
     db: shell("trap 'while [ -e /hold ]; do sleep 1; done; exit' TERM; sleep 100000 & wait", {
       volumes: ["shared:/b"],
+      stop_signal: "SIGTERM",
       stop_grace_period: "10m",
     }),
   },

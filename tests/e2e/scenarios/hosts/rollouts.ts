@@ -3,7 +3,7 @@ import * as assert from "node:assert/strict";
 import { ensureRepository, packageVersions } from "../../../../lab/packages/repository";
 import { members, settled, wellFormed } from "../../clients/swarm";
 import { must } from "../../faults/fault";
-import { versions } from "../../fixtures/prepared-droplet";
+import { imageKey, versions } from "../../fixtures/prepared-droplet";
 import { underLoad } from "../../fixtures/service";
 import type { Scenario } from "../../runner/scenario";
 import type { OutputNode, World } from "../../runner/world";
@@ -119,9 +119,10 @@ export const ROLLOUTS: readonly Scenario[] = [
     name: "rollout: Docker's engine takes the place of the distribution's, with the Docker API on and the swarm locked; a version that is not there stops it at the first node",
     async run(world) {
       const { newest } = await versions(world);
+      const withDebiansEngine = { image: await imageKey(world, "lab-docker-26-1") };
       const config = (dockerVersion: string) => ({
-        managers: managers(3),
-        workers: workers(1),
+        managers: managers(3, withDebiansEngine),
+        workers: workers(1, withDebiansEngine),
         dockerVersion,
         dockerMirror: world.lab.dockerMirror,
         swarm: { autolock: true },
@@ -130,6 +131,7 @@ export const ROLLOUTS: readonly Scenario[] = [
       await world.up(config("any"));
       const clusterId = world.output("clusterId");
       const [before] = await engines(world);
+      assert.notEqual(before, newest);
       const log = await world.upFails(config("99.1.2"));
       assert.match(
         log,
@@ -146,7 +148,7 @@ export const ROLLOUTS: readonly Scenario[] = [
       for (const node of world.nodes.filter(({ name }) => name.startsWith("manager")))
         await must(world, node, "exec 3<>/dev/tcp/127.0.0.1/2376");
       // A node that comes later has the version from its first boot.
-      const more = { ...config(newest), workers: workers(2) };
+      const more = { ...config(newest), workers: workers(2, withDebiansEngine) };
       await world.up(more);
       await atWork(world);
       await world.unchanged(more);
