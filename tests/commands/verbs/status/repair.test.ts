@@ -246,6 +246,16 @@ describe("the network", () => {
     );
   });
 
+  test("the nodes get that time too if the election is over, and all managers have a leader", () => {
+    const unheard = ["manager-0", "manager-2", "web-0"];
+    const nodes = NAMES.map(name =>
+      engineNode(name, unheard.includes(name) ? { Status: { State: "unknown" } } : {}),
+    );
+    expect(said(withLeader([], {}, { nodes }))).toEqual(
+      unheard.flatMap(name => one(new RegExp(`^${name} is down.*three minutes`))),
+    );
+  });
+
   test("a manager that is listed as working, but still finds no leader after that time, is restarted", () => {
     expect(said(withLeader([], { "manager-2": LEADERLESS }))).toEqual(
       one(/three minutes.*If the problem remains, restart Docker.*ssh manager-2 /),
