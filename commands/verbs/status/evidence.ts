@@ -40,6 +40,13 @@ export class Evidence {
     return node && host && faultOf(node, this.swarm, host);
   }
 
+  /** Returns the IDs of the nodes that a new leader has not heard from yet. The entry of a failed join has no host name. */
+  public awaitedByLeader(): string[] {
+    return (this.swarm?.nodes ?? [])
+      .filter(({ Status, Description }) => Status.State === "unknown" && Description.Hostname)
+      .map(({ ID }) => ID);
+  }
+
   public isOnlyManager(name: string): boolean {
     return this.managers.length === 1 && this.managers[0]?.name === name;
   }

@@ -113,11 +113,11 @@ export function adviceForFault(evidence: Evidence, node: NodeOutput, fault: Faul
     return {
       todo: `The managers that do not know that node are a minority, so their state may be older. To keep their swarm, run ${onNode(node.name, LEAVE)}, which keeps the volumes. Otherwise run \`${LEAVE}\` on those managers. Then ${STATUS_AGAIN}`,
     };
-  // A new leader lists each node's state as unknown until it has heard from that node.
+  // A new leader lists a node as working only after it has heard from that node.
   const mayEndWithElection =
     AFTER_ELECTION.includes(fault) &&
     (managers.some(({ name }) => evidence.fault(name) === "noLeader") ||
-      swarm.nodes.some(({ Status }) => Status.State === "unknown"));
+      evidence.awaitedByLeader().length > 0);
   if (listed && !listed.isSpare)
     return mayEndWithElection
       ? restartDocker(node.name, WAIT_FOR_MANAGERS)

@@ -256,6 +256,31 @@ describe("the network", () => {
     );
   });
 
+  test("the entry of a failed join is no sign of an election", () => {
+    const { Description } = engineNode("web-9");
+    const neverReported = engineNode("web-9", {
+      Status: { State: "unknown" },
+      Description: { ...Description, Hostname: undefined },
+    });
+    const nodes = [...NAMES.map(name => (name === "web-0" ? listedAsDown : engineNode)(name)), neverReported];
+    expect(said(withLeader([], {}, { nodes }))).toContainEqual(
+      expect.stringMatching(new RegExp(`^web-0 is down in the swarm, but its host is up\\. ${REPAIR}`)),
+    );
+  });
+
+  test.each([
+    ["unknown", /\. Wait a minute.*If the problem remains: Restart its droplet/],
+    ["down", /running\. Restart its droplet/],
+  ] as const)(
+    "a host without SSH whose state is %s waits only for an election before its restart",
+    (State, advice) => {
+      const nodes = NAMES.map(name => engineNode(name, name === "web-0" ? { Status: { State } } : {}));
+      const view = withLeader([], { "web-0": "Connection timed out" }, { nodes });
+      const { findings } = buildReport(WITHOUT_AUTOLOCK, view, NOW, { findings: [], running: NAMES });
+      expect(findings.map(({ what, todo }) => `${what}. ${todo}`)).toEqual(one(advice));
+    },
+  );
+
   test("a manager that is listed as working, but still finds no leader after that time, is restarted", () => {
     expect(said(withLeader([], { "manager-2": LEADERLESS }))).toEqual(
       one(/three minutes.*If the problem remains, restart Docker.*ssh manager-2 /),
