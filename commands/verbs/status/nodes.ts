@@ -4,7 +4,7 @@ import type { NodeOutput } from "../../../components/nodes/node";
 import type { HostView } from "../../inspect/host";
 import { type Fault, listingOf } from "../../inspect/membership";
 import type { Failure } from "../../inspect/swarm";
-import { type Advice, type Finding, STATUS_AGAIN, WAIT } from "./advice";
+import { type Advice, type Finding, restarting, STATUS_AGAIN, WAIT } from "./advice";
 import { clockProblems } from "./clocks";
 import type { Evidence } from "./evidence";
 import { describeFault } from "./faults";
@@ -89,11 +89,14 @@ function uninspectedHostProblem(evidence: Evidence, node: NodeOutput, failure: F
   const isRunning = account.running?.includes(name) ?? false;
   const state = swarm && !listingOf(node, swarm) ? "is not in the swarm, and" : "is down:";
   const todo = adviceForSilentHost(evidence, node, isRunning);
-  const mayReport = isRunning && evidence.awaitedByLeader().includes(nodeId);
+  const what = `${name} ${state} its host does not respond (${error})`;
+  if (!isRunning) return { what, todo };
+
   return {
-    what: `${name} ${state} its host does not respond (${error})${isRunning ? ", although DigitalOcean lists its droplet as running" : ""}`,
-    todo: mayReport ? `${WAIT}. If the problem remains: ${todo}` : todo,
-    restarts: isRunning ? name : undefined,
+    what: `${what}, although DigitalOcean lists its droplet as running`,
+    ...(evidence.awaitedByLeader().includes(nodeId)
+      ? restarting(name, `If the problem remains: ${todo}`, WAIT)
+      : restarting(name, todo)),
   };
 }
 

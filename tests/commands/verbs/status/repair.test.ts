@@ -281,6 +281,19 @@ describe("the network", () => {
     },
   );
 
+  test("a manager without SSH waits for an election, even if the quorum forbids its restart", () => {
+    const nodes = NAMES.map(name =>
+      name === "manager-2"
+        ? listedAsDown(name)
+        : engineNode(name, name === "manager-1" ? { Status: { State: "unknown" } } : {}),
+    );
+    const view = withLeader([], { "manager-1": "Connection timed out" }, { nodes });
+    const { findings } = buildReport(WITHOUT_AUTOLOCK, view, NOW, { findings: [], running: NAMES });
+    expect(findings.find(({ about }) => about === "manager-1")?.todo).toMatch(
+      /^Wait a minute.*A restart of manager-1 could now cost the quorum/,
+    );
+  });
+
   test("a manager that is listed as working, but still finds no leader after that time, is restarted", () => {
     expect(said(withLeader([], { "manager-2": LEADERLESS }))).toEqual(
       one(/three minutes.*If the problem remains, restart Docker.*ssh manager-2 /),
