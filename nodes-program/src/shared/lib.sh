@@ -26,15 +26,22 @@ fail() {
   exit 1
 }
 
+# A wait that takes longer than this says what it waits for.
+SILENT_WAIT_SECONDS=15
+
 # wait_until SECONDS WHAT COMMAND...: repeats COMMAND until it succeeds. After SECONDS, prints that it waited for WHAT, and
 # returns 1.
 wait_until() {
-  local limit=$1 what=$2 start=$SECONDS
+  local limit=$1 what=$2 start=$SECONDS is_announced=''
   shift 2
   until "$@"; do
     if ((SECONDS - start >= limit)); then
       say "waited $limit s for $what"
       return 1
+    fi
+    if [[ ! $is_announced ]] && ((SECONDS - start >= SILENT_WAIT_SECONDS)); then
+      say "waiting up to $((start + limit - SECONDS)) s more for $what"
+      is_announced=yes
     fi
     sleep 0.1
   done

@@ -13,6 +13,8 @@ from shared.engine import LEADER_ADVICE, NO_LEADER, EngineError
 T = TypeVar("T")
 # How long the engine and the managers may take to answer, to agree, or to elect a leader.
 WAIT_SECONDS = int(os.environ.get("WAIT_SECONDS", "60"))
+# A wait that takes longer than this says what it waits for.
+SILENT_WAIT_SECONDS = 15
 # The Pulumi stack of a deployment, if its project has several.
 STACK_FOR_ADVICE = os.environ.get("STACK_FOR_ADVICE", "")
 # Set if `deploy` reads the messages. See components/common/masking.ts.
@@ -79,6 +81,7 @@ def wait_until(who: str, seconds: float, what: str, condition: Callable[[], T]) 
     """Returns what a condition gives as soon as it is true. When the time is over, says what it waited for
     and returns None. An engine that does not answer, or finds no leader, may do so later."""
     start = time.monotonic()
+    is_announced = False
     while True:
         reason = ""
         try:
@@ -87,9 +90,13 @@ def wait_until(who: str, seconds: float, what: str, condition: Callable[[], T]) 
                 return found
         except EngineError as error:
             reason = f": {error}"
-        if time.monotonic() - start >= seconds:
+        waited = time.monotonic() - start
+        if waited >= seconds:
             say(who, f"waited {seconds} s for {what}{reason}")
             return None
+        if waited >= SILENT_WAIT_SECONDS and not is_announced:
+            say(who, f"waiting up to {seconds - waited:.0f} s more for {what}")
+            is_announced = True
         time.sleep(0.1)
 
 

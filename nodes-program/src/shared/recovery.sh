@@ -65,8 +65,6 @@ await_others() {
   local name address
   while read -r -u 3 name address; do
     [[ -n $address && $name != - ]] || continue
-    is_up "$address" && continue
-    say "waiting for $name to boot"
     wait_until "$BOOT_SECONDS" "$name to answer at $address" is_up "$address" ||
       fail "the swarm was left unchanged, because $name is off or unreachable, and may still have the swarm's state. Start that manager, and run 'pulumi up' again. If the manager is permanently lost, delete its droplet, and run 'pulumi up' with --refresh"
   done 3<<<"$OTHERS"

@@ -121,8 +121,7 @@ settles_as_member() {
     wait_until "$WAIT_SECONDS" "the engine to find its swarm" has_settled || true
   fi
   # A manager that returns can force an election, and that election may need several rounds.
-  if [[ $SWARM_MANAGER == true && " $LISTED" == *" $SWARM_NODE:manager:"* ]] && ! has_settled; then
-    say "waiting for this manager to follow a leader"
+  if [[ $SWARM_MANAGER == true && " $LISTED" == *" $SWARM_NODE:manager:"* ]]; then
     wait_until $((2 * WAIT_SECONDS)) "this manager to follow a leader" has_settled || true
   fi
   is_member

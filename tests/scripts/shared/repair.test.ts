@@ -136,7 +136,6 @@ describe("a working member is not touched", () => {
     host.node("other", { Role: "manager", Reachability: "reachable", Address: "127.0.0.10" });
     const outcome = await repair(host, { LISTED: "me:manager:down", WORKING_MANAGERS: "127.0.0.10:2377" });
     expect(outcome).toMatchObject({ code: 0, stdout: joinedAs("me") });
-    expect(outcome.stderr).toBe("web-0: waiting for this manager to follow a leader\n");
     expectUntouched(host);
   });
 });
