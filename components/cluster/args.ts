@@ -51,9 +51,9 @@ export interface LogRetentionOptions {
 export interface ImageCleanupOptions {
   /**
    * A node removes an image after none of its containers has used the image for this many days, unless it was built there,
-   * or a public registry lacks it. A private registry is not checked, and with containerd's image store a node keeps a private
-   * image that has a tag. Managers keep the images of each stack's last five versions, but an unused image from the
-   * cluster's image store goes within two hours, as it can be pulled again.
+   * or a public registry lacks it. A private registry is not checked. A node that keeps its images in containerd, as a new
+   * installation of Docker 29 does, keeps a private image that has a tag. Managers keep the images of each stack's last five
+   * versions, but an unused image from the cluster's image store goes within two hours, as it can be pulled again.
    * 1 to 3650, or 0 to keep all images. A change is applied to running nodes without a restart. @default 14
    */
   readonly days?: number;
