@@ -17,6 +17,7 @@ import { inLongGate, type Scenario } from "../../runner/scenario";
 import { SWARM_PAGE } from "./plain-swarm";
 import {
   databasePassword,
+  deletedRows,
   existingDump,
   fullDisk,
   hasBooks,
@@ -58,7 +59,9 @@ const STEPS: Readonly<Record<string, Step>> = {
   networking: follow("networking"),
   backups: follow("backups"),
   slowSite: follow("recipes", "A slow site"),
+  pastOutage: follow("recipes", "An outage that is over"),
   existingDump,
+  deletedRows,
   sendLogs,
   managedDatabase,
   redirectWww,

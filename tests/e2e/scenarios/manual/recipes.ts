@@ -224,6 +224,22 @@ export async function existingDump({ reader }: Tutorial): Promise<void> {
   assert.equal(await sql("TABLE orders"), "7");
 }
 
+/** Needs the table that {@link existingDump} has left. */
+export async function deletedRows({ reader, swarm }: Tutorial): Promise<void> {
+  const sql = sqlOf(reader);
+  await swarm("volumes backup");
+  await sql("DELETE FROM orders; INSERT INTO orders VALUES (10)");
+  const original = await reader.run("cat ../compose.yaml");
+
+  await addToCompose(reader, blockOf(PAGE, "yesterday: { external"));
+  await reader.follow(PAGE, "Deleted rows");
+  assert.equal(await sql("SELECT array_agg(id ORDER BY id) FROM orders"), "{7,10}");
+
+  await reader.save("../compose.yaml", original);
+  await reader.follow(PAGE, "Remove the second database");
+  assert.doesNotMatch(await swarm("volumes"), /yesterday/);
+}
+
 export async function secondRepository({ world, reader, site, swarm }: Tutorial): Promise<void> {
   const blog = "../../blog";
   await reader.run(`mkdir -p ${blog}/deploy && cp ../Dockerfile ../page.sh ${blog} && touch ${blog}/POST`);
