@@ -137,7 +137,7 @@ def drain(node: Json, seconds: int) -> None:
         return current if current and current["Status"]["State"] != "unknown" else None
 
     if not is_ready(node):
-        node = wait_until(name, WAIT_SECONDS, "it to report to the leader", reported) or node
+        node = wait_until(name, WAIT_SECONDS, "the node to report to the leader", reported) or node
     if not is_ready(node):
         fail(
             name,
@@ -225,7 +225,7 @@ def kept_of(node: Json) -> Json:
 
 def give_back(node: Json, seconds: int) -> None:
     name = name_of(node)
-    if not wait_until(name, seconds, "it to come back", lambda: is_back(node["ID"])):
+    if not wait_until(name, seconds, "the node to come back", lambda: is_back(node["ID"])):
         fail(
             name,
             f"did not come back within {seconds} s after its host was updated. The remaining nodes were not"
@@ -259,7 +259,7 @@ def await_services(node: Json, seconds: int, lacking: set[str]) -> None:
         return not set(missing) & set(kept.get("global", []))
 
     # Until the managers have given the node its tasks, global services seem complete.
-    wait_until(name, seconds, "global services to run on it again", run_here)
+    wait_until(name, seconds, "global services to run on the node again", run_here)
 
     def missing() -> list[str]:
         return sorted(incomplete_services(inspect_swarm(name)) - lacking)

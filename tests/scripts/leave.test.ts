@@ -141,7 +141,8 @@ describe("a node that leaves", () => {
     const host = new FakeHost().manager().node("gone", MANAGER).node("other", { State: "unknown" });
     expect(await host.run("leave", VARIABLES)).toMatchObject({
       code: 0,
-      stderr: "web-0: waited 60 s for the nodes to report to the leader\nweb-0: left the swarm\n",
+      stderr:
+        "web-0: waiting up to 45 s more for the nodes to report to the leader\nweb-0: waited 60 s for the nodes to report to the leader\nweb-0: left the swarm\n",
     });
   });
 

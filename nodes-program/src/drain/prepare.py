@@ -12,7 +12,7 @@ from model.service import Lifecycle
 from model.spec import Restart
 from model.swarm import Swarm
 from shared.engine import Json
-from shared.progress import say, wait_until
+from shared.progress import wait_until
 from shared.swarm import change_node, labels_of, with_labels
 
 # Node label: the node was active until this module paused it. After an interruption, the next run resumes it.
@@ -39,7 +39,6 @@ def await_one_offs(who: str, node_ids: Collection[str], seconds: int) -> list[st
     swarm = inspect_swarm(who)
     if names := services_to_wait_for(swarm, node_ids):
         what = f"{', '.join(names)} to finish"
-        say(who, f"waits up to {seconds} s for {what}")
         wait_until(who, seconds, what, lambda: not services_to_wait_for(inspect_swarm(who), node_ids))
         swarm = inspect_swarm(who)
 

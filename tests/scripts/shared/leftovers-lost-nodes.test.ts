@@ -80,8 +80,9 @@ test("a predecessor whose state does not become clear is left alone, with a mess
   const host = dying();
   const { code, stderr } = await reconcile(host);
   expect(code).toBe(0);
+  const what = "the swarm to report whether node old, which is no longer in the program, is up or down";
   expect(stderr).toBe(
-    "node-1: waited 60 s for the swarm to report whether node old, which is no longer in the program, is up or down\nnode-1: promoted\n",
+    `node-1: waiting up to 45 s more for ${what}\nnode-1: waited 60 s for ${what}\nnode-1: promoted\n`,
   );
   expect(host.hasNode("old")).toBe(true);
 });

@@ -105,7 +105,8 @@ describe("a node that a failed join left behind", () => {
     const host = cluster({ left: { Hostname: OWN } });
     const { code, stderr } = await reconcile(host);
     expect(code).toBe(0);
-    expect(stderr).toBe(`${OWN}: waited 60 s for the swarm to mark this host's former node left as down\n`);
+    const what = "the swarm to mark this host's former node left as down";
+    expect(stderr).toBe(`${OWN}: waiting up to 45 s more for ${what}\n${OWN}: waited 60 s for ${what}\n`);
     expect(host.engine.changes).toEqual([]);
   });
 
@@ -126,7 +127,7 @@ describe("a node that was given a certificate, and has not reported", () => {
       code: 0,
       stdout: ROLE_REPORT,
       stderr:
-        "node: waited 30 s for new hosts to finish joining\nnode: removed node left, which a failed join had left\n",
+        "node: waiting up to 15 s more for new hosts to finish joining\nnode: waited 30 s for new hosts to finish joining\nnode: removed node left, which a failed join had left\n",
     });
     expect(host.engine.changes).toEqual(GOES);
   });
