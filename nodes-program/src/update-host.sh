@@ -53,11 +53,16 @@ give_up() {
   fail "failed while $STEP: ${REASON:-$(tail -n 3 "$LOG" | tr '\n' ' ' | cut -c -600)} (log: $LOG on the host). Fix the cause, then run 'pulumi up' again; the node stays drained until then"
 }
 
-# Fails if tasks are running on this node. The node was drained, but somebody may have made it active again since.
-require_drained() {
+# An engine that does not respond counts as empty, because the update may be what repairs it.
+runs_no_task() {
   local tasks
   tasks=$(docker ps --quiet --filter label=com.docker.swarm.task.id 2>/dev/null) || return 0
-  [[ -z $tasks ]] ||
+  [[ -z $tasks ]]
+}
+
+# Fails if tasks keep running on this node. The node was drained, but somebody may have made it active again since.
+require_drained() {
+  wait_until "$WAIT_SECONDS" "the node's containers to stop" runs_no_task ||
     fail "runs tasks, so its host is not updated: drain it ('docker node update --availability drain'), and run 'pulumi up' again. Then restore the node's previous availability"
 }
 

@@ -47,6 +47,20 @@ describe("the next nodes", () => {
     });
   });
 
+  test("do not count as empty if an election makes their state unknown during the drain", async () => {
+    const host = new FakeHost().manager().node("w0", named("web-0")).node("w1", named("web-1"));
+    const { engine } = host;
+    engine.specs.add("web", { on: ["w0"] });
+    engine.specs.hangs = true;
+    engine.when(/^GET \/nodes\/w0$/, () => {
+      if (availability(host, "w0") === "drain") engine.node("w0").Status.State = "unknown";
+    });
+    expect(await roll(host)).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(/the node still runs tasks 5 s after it was drained/) as unknown,
+    });
+  });
+
   test.each([
     ["have that engine, with a distribution's suffix", { version: "28.5.1+dfsg2" }, {}],
     ["may have any, and no maintenance is asked for", {}, { VERSION: "any" }],

@@ -54,6 +54,15 @@ test.each([NEW, SPRING, { ...NOTHING, DAEMON: '{"defaults": {}, "wanted": {"debu
   },
 );
 
+test("the update waits for a container that is still stopping", async () => {
+  const host = member();
+  host.engine.containers = ["stopping"];
+  host.engine.when(/^docker ps --quiet/, times => {
+    if (times === 3) host.engine.containers = [];
+  });
+  expect(await update(host, NEW)).toMatchObject({ code: 0 });
+});
+
 test("a host whose first boot was interrupted continues its preparation before anything is changed", async () => {
   const host = member().write("cloud/user-data.txt", "/usr/local/sbin/digitalocean-swarm-prepare");
   const { code, stderr } = await update(host, NEW);

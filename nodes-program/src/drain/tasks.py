@@ -162,10 +162,12 @@ def cannot_run_elsewhere(swarm: Swarm, service: Service, comes_back: bool) -> bo
 
 
 def runs_nothing(who: str, node_id: str) -> bool:
-    """Returns whether all tasks of a node have ended, or the node is down and cannot stop them."""
-    return not is_up(node_id) or all(
-        parse_task(task).has_ended for task in list_objects(who, "tasks", node=[node_id])
-    )
+    """Returns whether all tasks of a node have ended, or the node is down and cannot stop them. After an
+    election, a working node's state is `unknown` for a moment, which does not count as down."""
+    node = look_at_node(node_id)
+    if node is None or node["Status"]["State"] == "down":
+        return True
+    return all(parse_task(task).has_ended for task in list_objects(who, "tasks", node=[node_id]))
 
 
 def is_up(node_id: str) -> bool:
