@@ -21,7 +21,7 @@ from data.leaving import data_in_the_way, data_on_own_host, tied_services, volum
 from data.pins import pin_services, start_anew
 from drain.leaving_files import files_in_the_way
 from drain.prepare import prepare_drain
-from drain.tasks import are_starting, left_worse_off, running_counts, runs_nothing
+from drain.tasks import are_starting, await_report, left_worse_off, running_counts, runs_nothing
 from images.sync import images_in_the_way
 from model.records import at_stake
 from shared.engine import EngineError, Json, look_at_engine
@@ -52,6 +52,8 @@ def main(
     # An earlier run may have been cut after it drained the node.
     kept = json.loads(labels_of(seen["Spec"]).get(LEAVING_LABEL, "{}"))
     kept.setdefault("availability", seen["Spec"]["Availability"])
+    # The following checks skip a node that is not ready.
+    await_report(node, node_id)
     if reason := files_in_the_way(node, node_id, leaves_first == "true", own_host):
         stay(node, node_id, kept, reason)
     # Tasks of other leaving nodes must not move here.

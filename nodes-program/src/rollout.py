@@ -15,7 +15,7 @@ from client.inspect import inspect_nodes, inspect_quorum, inspect_swarm
 from data.pins import announce_drains, require_pins
 from drain.prepare import prepare_drain
 from drain.tasks import engine_clients, global_services, incomplete_services, left_worse_off, running_counts
-from drain.tasks import runs_nothing
+from drain.tasks import await_report, runs_nothing
 from drain.written_files import save_files_on
 from model.quorum import REMOVE_VOTER
 from model.swarm import Swarm
@@ -130,14 +130,9 @@ def drain(node: Json, seconds: int) -> None:
     """Drains a node. Returns when nothing runs on it and no service is worse off; otherwise gives it its
     tasks back and fails."""
     name, node_id = name_of(node), node["ID"]
-
-    def reported() -> Optional[Json]:
-        """A new leader lists each node as unknown until it has heard from it, as after a manager's reboot."""
-        current = look_at_node(node_id)
-        return current if current and current["Status"]["State"] != "unknown" else None
-
     if not is_ready(node):
-        node = wait_until(name, WAIT_SECONDS, "the node to report to the leader", reported) or node
+        await_report(name, node_id)
+        node = look_at_node(node_id) or node
     if not is_ready(node):
         fail(
             name,

@@ -60,7 +60,8 @@ runs_no_task() {
   [[ -z $tasks ]]
 }
 
-# Fails if tasks keep running on this node. The node was drained, but somebody may have made it active again since.
+# Fails if tasks keep running on this node. The node was drained, but somebody may have made it active again since. The
+# drain does not wait for internal tasks, such as the one that has just saved this node's files.
 require_drained() {
   wait_until "$WAIT_SECONDS" "the node's containers to stop" runs_no_task ||
     fail "runs tasks, so its host is not updated: drain it ('docker node update --availability drain'), and run 'pulumi up' again. Then restore the node's previous availability"

@@ -37,6 +37,22 @@ describe("a node that leaves", () => {
     expect(host.engine.count(/^GET \/nodes$/)).toBeGreaterThanOrEqual(3);
   });
 
+  test("is searched for files once it has reported to a new leader", async () => {
+    const host = new FakeHost().manager().node("gone", { State: "unknown" });
+    const { engine } = host;
+    engine.specs.add("web", { on: ["gone"] });
+    engine.when(/^GET \/nodes\/gone$/, times => {
+      if (times === 3) engine.node("gone").Status.State = "ready";
+    });
+    let searches = 0;
+    engine.asks.answers.set("gone", () => {
+      searches++;
+      return {};
+    });
+    expect(await host.run("leave", VARIABLES)).toMatchObject({ code: 0 });
+    expect(searches).toBe(1);
+  });
+
   test("is removed after the time limit if its tasks do not stop", async () => {
     const host = new FakeHost().manager().node("gone");
     host.engine.specs.add("web");

@@ -61,6 +61,22 @@ describe("the next nodes", () => {
     });
   });
 
+  test("must not cost a service its replicas, even if their state is unknown for a moment", async () => {
+    const host = new FakeHost().manager().node("w0", named("web-0")).node("w1", named("web-1"));
+    const { engine } = host;
+    engine.specs.add("web", { on: ["w0"] });
+    engine.specs.fateOf = () => "unhealthy";
+    let looks = 0;
+    engine.when(/^GET \/services/, () => {
+      if (availability(host, "w0") === "drain")
+        engine.node("w0").Status.State = ++looks < 3 ? "unknown" : "ready";
+    });
+    expect(await roll(host)).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(/services have lost tasks without this node/) as unknown,
+    });
+  });
+
   test.each([
     ["have that engine, with a distribution's suffix", { version: "28.5.1+dfsg2" }, {}],
     ["may have any, and no maintenance is asked for", {}, { VERSION: "any" }],

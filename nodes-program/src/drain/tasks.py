@@ -18,7 +18,7 @@ from model.service import Service, State
 from model.spec import Mode
 from model.swarm import Swarm
 from shared.listing import is_ready
-from shared.progress import say, wait_until
+from shared.progress import WAIT_SECONDS, say, wait_until
 from shared.swarm import look_at_node
 
 # Why the scheduler skips a node (manager/scheduler/filter.go of swarmkit). EXCLUDED: the node may not run the
@@ -107,6 +107,8 @@ def left_worse_off(
     def is_decided() -> bool:
         nonlocal swarm
         swarm = inspect_swarm(who)
+        if not swarm.is_up(node_id):
+            return state_of(node_id) not in ("unknown", "ready")
         return not services_yet_to_recover() or any(map(is_hopeless, services_yet_to_recover()))
 
     wait_until(who, seconds, "its tasks to run elsewhere", is_decided)
@@ -162,12 +164,22 @@ def cannot_run_elsewhere(swarm: Swarm, service: Service, comes_back: bool) -> bo
 
 
 def runs_nothing(who: str, node_id: str) -> bool:
-    """Returns whether all tasks of a node have ended, or the node is down and cannot stop them. After an
-    election, a working node's state is `unknown` for a moment, which does not count as down."""
+    """Returns whether all tasks of a node have ended, or the node is down and cannot stop them."""
+    return state_of(node_id) == "down" or all(
+        parse_task(task).has_ended for task in list_objects(who, "tasks", node=[node_id])
+    )
+
+
+def state_of(node_id: str) -> str:
+    """Returns a node's state. A removed node counts as down. A new leader lists each node as unknown until
+    it has heard from that node, so a node that is not ready may still be working."""
     node = look_at_node(node_id)
-    if node is None or node["Status"]["State"] == "down":
-        return True
-    return all(parse_task(task).has_ended for task in list_objects(who, "tasks", node=[node_id]))
+    return str(node["Status"]["State"]) if node else "down"
+
+
+def await_report(who: str, node_id: str) -> None:
+    """Waits until the leader knows whether a node is up or down."""
+    wait_until(who, WAIT_SECONDS, "the node to report to the leader", lambda: state_of(node_id) != "unknown")
 
 
 def is_up(node_id: str) -> bool:
