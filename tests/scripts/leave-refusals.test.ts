@@ -78,7 +78,10 @@ describe("refusals", () => {
         steps++;
       }
     });
-    expect(await host.run("leave", VARIABLES)).toEqual(LEFT);
+    expect(await host.run("leave", VARIABLES)).toEqual({
+      ...LEFT,
+      stderr: `web-0: waiting up to 55 s more for the node to get a worker's certificate\n${LEFT.stderr}`,
+    });
     expect([steps, engine.changes.at(-1)]).toEqual([3, "locked remove gone by force"]);
   });
 
