@@ -50,6 +50,10 @@ test.each<[Program, RegExp]>([
   expect(await announced({}, edit)).toEqual([expect.stringMatching(warning)]);
 });
 
+test("another pause between orders of certificates is accepted, and interrupts nothing", async () => {
+  expect(await announced({}, { ingress: { letsEncrypt: { retrySeconds: 60 } } })).toEqual([]);
+});
+
 test("the replacement of the first manager is announced", async () => {
   expect(await announced({}, {}, { generations: { "demo-manager-0": 1 } })).toEqual([
     expect.stringMatching(/^replacing the first manager interrupts all sites/),

@@ -15,7 +15,7 @@ export const SERVICE_LABELS = [
   ...["lifecycle", "role"],
 ];
 /** The labels that the translation and the ingress write into a compose file. */
-const GENERATED = /^digitalocean-swarm\.(job|routes|ingress(\.\w+)?)$/;
+const GENERATED = /^digitalocean-swarm\.(job|routes|ingress(\.[\w-]+)?)$/;
 /** Other tools use these names too. Without the prefix, such a label is meant for this package only if it has one of these values. */
 const VALUES_OF_COMMON_NAMES = new Map([
   ["assets", []],
