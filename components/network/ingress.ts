@@ -14,10 +14,14 @@ export const INGRESS_LABEL = "digitalocean-swarm.ingress";
 export const ADDRESS_LABEL = `${INGRESS_LABEL}.address`;
 /** Label on the service of a proxy without a load balancer that contains `letsEncrypt.retrySeconds`. */
 export const RETRY_LABEL = `${INGRESS_LABEL}.retry-seconds`;
+/** Label on the service of a proxy behind a load balancer that contains the names in the certificate. */
+export const NAMES_LABEL = `${INGRESS_LABEL}.names`;
 /** The volume in the proxy's stack that has its certificates. */
 export const CERTIFICATE_VOLUME = "certificates";
 /** The service label that contains the service's URLs, without the scheme and separated by spaces. */
 export const ROUTES_LABEL = "digitalocean-swarm.routes";
+/** The labels that are written into a compose file. The check for misspelled labels refuses any other. */
+export const INGRESS_LABELS = [INGRESS_LABEL, ADDRESS_LABEL, RETRY_LABEL, NAMES_LABEL, ROUTES_LABEL];
 /** The label of the service that answers with 503 for the routes of services without a running task. */
 export const UNAVAILABLE_LABEL = "digitalocean-swarm.unavailable";
 

@@ -17,7 +17,7 @@
  */
 import type * as pulumi from "@pulumi/pulumi";
 
-import { INGRESS_LABEL, INGRESS_NETWORK } from "../../network/ingress";
+import { INGRESS_LABEL, INGRESS_NETWORK, NAMES_LABEL } from "../../network/ingress";
 import { PASS_HEADER } from "../../network/maintenance-page";
 import type { LetsEncryptOptions, ProxyImages } from "./args";
 import { FORGED_HEADERS } from "./forwarding-headers";
@@ -145,7 +145,7 @@ function behindBalancer(
     ports: [BEHIND_BALANCER],
     labels: {
       [INGRESS_LABEL]: "loadBalancer",
-      ...(certificateNames && { [`${INGRESS_LABEL}.names`]: certificateNames.join(" ") }),
+      ...(certificateNames && { [NAMES_LABEL]: certificateNames.join(" ") }),
       // The route for the load balancer's health check is defined in labels, like the routes of all other services. The
       // check therefore passes only after Traefik has loaded the services' routes.
       "traefik.enable": "true",

@@ -1,9 +1,11 @@
 /** Reports labels that are meant for this package, but have no effect. docs/compose.md lists the labels. */
 import { isTypoOf } from "../../../../common/typos";
+import { INGRESS_LABELS } from "../../../../network/ingress";
 import type { DeployedBefore } from "../../hazard";
 import type { Service } from "../table";
 import { getOwnProperty, type Tree, treeOf } from "../tree";
 import type { TranslationContext } from "./context";
+import { JOB_LABEL } from "./lifecycle";
 
 const PREFIX = "digitalocean-swarm.";
 const RULE = "ignored-label";
@@ -15,7 +17,7 @@ export const SERVICE_LABELS = [
   ...["lifecycle", "role"],
 ];
 /** The labels that the translation and the ingress write into a compose file. */
-const GENERATED = /^digitalocean-swarm\.(job|routes|ingress(\.[\w-]+)?)$/;
+const GENERATED = [JOB_LABEL, ...INGRESS_LABELS];
 /** Other tools use these names too. Without the prefix, such a label is meant for this package only if it has one of these values. */
 const VALUES_OF_COMMON_NAMES = new Map([
   ["assets", []],
@@ -72,7 +74,7 @@ const hadLabel =
  */
 function adviceFor(key: string, labels: Tree, section: string): string | undefined {
   const supported = { services: SERVICE_LABELS, volumes: VOLUME_LABELS }[section] ?? [];
-  if (GENERATED.test(key) || supported.some(name => PREFIX + name === key)) return undefined;
+  if (GENERATED.includes(key) || supported.some(name => PREFIX + name === key)) return undefined;
 
   if (supported.includes(key)) {
     const value = String(labels[key]).trim().toLowerCase();

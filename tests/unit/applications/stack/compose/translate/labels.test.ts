@@ -16,6 +16,7 @@ test.each([
   ["digitalocean-swarm.allow_5xx: true", "did you mean digitalocean-swarm.allow-5xx?"],
   ["digitalocean-swarm.rol: database", "did you mean digitalocean-swarm.role?"],
   ["DigitalOcean_Swarm.role: database", "did you mean digitalocean-swarm.role?"],
+  ["digitalocean-swarm.ingress.port: 80", 'choose one of the "Labels" in docs/compose.md'],
   ["digitalocean-swarm.healthcheck: off", 'choose one of the "Labels" in docs/compose.md'],
 ])("the label %s is ignored", (label, advice) => {
   const key = label.replace(/:.*/, "");
