@@ -120,7 +120,7 @@ export function zoneNamed(name: string): string | undefined {
     // Node.js replaces some names with former ones, which hosts may lack. It also accepts offsets.
     if (timeZone === "UTC" || timeZone.toLowerCase() === name.toLowerCase())
       return /^[A-Z]/.test(timeZone) ? timeZone : undefined;
-    return name.includes("/") ? name : undefined;
+    return name.includes("/") ? Temporal.Now.zonedDateTimeISO(name).timeZoneId : undefined;
   } catch {
     return undefined;
   }

@@ -63,3 +63,15 @@ test("no service may depend on a job", () => {
     "names the job dump",
   );
 });
+
+test.each([
+  ["europe/berlin", "Europe/Berlin"],
+  // The former names of these zones are Asia/Calcutta and Europe/Kiev, which hosts may lack.
+  ["asia/kolkata", "Asia/Kolkata"],
+  ["EUROPE/KYIV", "Europe/Kyiv"],
+])("the time zone %s of a job means %s", (written, timezone) => {
+  const { file: result } = read(file(at(`{ cron: "0 0 * * *", timezone: ${written} }`)));
+  expect(result.services.dump).toMatchObject({
+    deploy: { labels: { "digitalocean-swarm.job": JSON.stringify({ cron: "0 0 * * *", timezone }) } },
+  });
+});
