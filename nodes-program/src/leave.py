@@ -53,7 +53,14 @@ def main(
     kept = json.loads(labels_of(seen["Spec"]).get(LEAVING_LABEL, "{}"))
     kept.setdefault("availability", seen["Spec"]["Availability"])
     # The following checks skip a node that is not ready.
-    await_report(node, node_id)
+    if not await_report(node, node_id):
+        stay(
+            node,
+            node_id,
+            kept,
+            "its state is unknown, so its files and tasks cannot be checked. Wait until 'docker node ls' shows"
+            " the node as Ready or Down, then run 'pulumi up' again",
+        )
     if reason := files_in_the_way(node, node_id, leaves_first == "true", own_host):
         stay(node, node_id, kept, reason)
     # Tasks of other leaving nodes must not move here.

@@ -53,6 +53,15 @@ describe("a node that leaves", () => {
     expect(searches).toBe(1);
   });
 
+  test("stays with its tasks while the leader does not know whether it is up", async () => {
+    const host = new FakeHost().manager().node("gone", { State: "unknown" });
+    host.engine.specs.add("web", { on: ["gone"] });
+    const { code, stderr } = await host.run("leave", VARIABLES);
+    expect(code).toBe(1);
+    expect(stderr).toMatch(/stays in the swarm, as its state is unknown.* run 'pulumi up' again/);
+    expect(host.engine.node("gone").Spec.Availability).toBe("active");
+  });
+
   test("is removed after the time limit if its tasks do not stop", async () => {
     const host = new FakeHost().manager().node("gone");
     host.engine.specs.add("web");

@@ -17,7 +17,6 @@ from model.health import (
 from model.service import Service, State
 from model.spec import Mode
 from model.swarm import Swarm
-from shared.listing import is_ready
 from shared.progress import WAIT_SECONDS, say, wait_until
 from shared.swarm import look_at_node
 
@@ -108,6 +107,7 @@ def left_worse_off(
         nonlocal swarm
         swarm = inspect_swarm(who)
         if not swarm.is_up(node_id):
+            # Without the node, nothing can be compared. After an election it will report again, so wait.
             return state_of(node_id) not in ("unknown", "ready")
         return not services_yet_to_recover() or any(map(is_hopeless, services_yet_to_recover()))
 
@@ -177,11 +177,11 @@ def state_of(node_id: str) -> str:
     return str(node["Status"]["State"]) if node else "down"
 
 
-def await_report(who: str, node_id: str) -> None:
-    """Waits until the leader knows whether a node is up or down."""
-    wait_until(who, WAIT_SECONDS, "the node to report to the leader", lambda: state_of(node_id) != "unknown")
+def await_report(who: str, node_id: str) -> bool:
+    """Waits until the leader knows whether a node is up or down. Returns False if the time runs out."""
+    what = "the node to report to the leader"
+    return bool(wait_until(who, WAIT_SECONDS, what, lambda: state_of(node_id) != "unknown"))
 
 
 def is_up(node_id: str) -> bool:
-    node = look_at_node(node_id)
-    return node is not None and is_ready(node)
+    return state_of(node_id) == "ready"
