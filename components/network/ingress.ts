@@ -20,7 +20,7 @@ export const NAMES_LABEL = `${INGRESS_LABEL}.names`;
 export const CERTIFICATE_VOLUME = "certificates";
 /** The service label that contains the service's URLs, without the scheme and separated by spaces. */
 export const ROUTES_LABEL = "digitalocean-swarm.routes";
-/** The labels that are written into a compose file. The check for misspelled labels refuses any other. */
+/** The ingress's labels in a compose file. Add each new one, or the check for misspelled labels refuses it. */
 export const INGRESS_LABELS = [INGRESS_LABEL, ADDRESS_LABEL, RETRY_LABEL, NAMES_LABEL, ROUTES_LABEL];
 /** The label of the service that answers with 503 for the routes of services without a running task. */
 export const UNAVAILABLE_LABEL = "digitalocean-swarm.unavailable";

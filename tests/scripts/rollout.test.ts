@@ -77,6 +77,21 @@ describe("the next nodes", () => {
     });
   });
 
+  test("are not updated if their state is still unknown when the replicas are counted", async () => {
+    const host = new FakeHost().manager().node("w0", named("web-0")).node("w1", named("web-1"));
+    const { engine } = host;
+    engine.specs.add("web", { on: ["w0"] });
+    engine.specs.fateOf = () => "unhealthy";
+    engine.when(/^GET \/services/, () => {
+      if (availability(host, "w0") === "drain") engine.node("w0").Status.State = "unknown";
+    });
+    expect(await roll(host)).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(/the replicas could not be counted/) as unknown,
+    });
+    expect(availability(host, "w0")).toBe("active");
+  });
+
   test.each([
     ["have that engine, with a distribution's suffix", { version: "28.5.1+dfsg2" }, {}],
     ["may have any, and no maintenance is asked for", {}, { VERSION: "any" }],

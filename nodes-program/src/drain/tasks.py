@@ -107,11 +107,15 @@ def left_worse_off(
         nonlocal swarm
         swarm = inspect_swarm(who)
         if not swarm.is_up(node_id):
-            # Without the node, nothing can be compared. After an election it will report again, so wait.
+            # Replicas are compared only while the node is ready. After an election, wait for its report.
             return state_of(node_id) not in ("unknown", "ready")
         return not services_yet_to_recover() or any(map(is_hopeless, services_yet_to_recover()))
 
     wait_until(who, seconds, "its tasks to run elsewhere", is_decided)
+    if not swarm.is_up(node_id):
+        if not await_report(who, node_id):
+            return ["the replicas could not be counted, because the node's state is unknown"]
+        swarm = inspect_swarm(who)
 
     for service in services_with_fewer_tasks():
         if any(task.node_id == node_id and not task.has_exited for task in service.stopped_replicas):
