@@ -151,6 +151,16 @@ def test_a_worker_that_depends_on_the_site_is_not_taken_for_its_missing_backend(
     assert release.broken_seconds < JOB
 
 
+@pytest.mark.parametrize("listening", [["other"], []], ids=["backend", "worker"])
+def test_the_routes_are_checked_after_a_backend_with_no_replicas_has_stopped(monkeypatch, listening):
+    services = {"web": site(), "other": server()}
+    release = TimedRelease(monkeypatch, services, works, {("other", 1): 30}, listening=listening)
+    release.services["other"] = server(replicas=0)
+
+    assert release.run() == ""
+    assert (release.route_checks[0] >= 30) == bool(listening)
+
+
 def test_each_replica_gets_its_time_to_warm_up(monkeypatch):
     def respond(release, task):
         return 500 if task.id in release.since and release.now < release.since[task.id] + 1 + 8 else 200

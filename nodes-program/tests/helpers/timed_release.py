@@ -65,6 +65,8 @@ class TimedRelease:
         # The keys of the services that have had two containers at once.
         self.overlaps = set()
         self.said = []
+        # When the routes were checked.
+        self.route_checks = []
 
     def request(self, version, **fields):
         services = {key: {**entry, "image": f"app:{version}"} for key, entry in self.services.items()}
@@ -108,10 +110,14 @@ class TimedRelease:
         for name in STUBS.split():
             patch(deployment, name, MagicMock())
         patch(deployment, "WrittenFiles", lambda *_: MagicMock(archive_before_deletion=lambda *_: []))
-        patch(deployment, "RouteCheck", lambda *_: MagicMock(errors=lambda *_: [], failed=[]))
+        patch(deployment, "RouteCheck", lambda *_: MagicMock(errors=self.check_routes, failed=[]))
         patch(deployment, "ServiceCheck", lambda *_: MagicMock(errors=lambda _: []))
         for name in ("clean_up", "pin_new_tasks"):
             patch(deployment.Deployment, name, MagicMock())
+
+    def check_routes(self, *_):
+        self.route_checks.append(self.now)
+        return []
 
     def spec(self, name):
         return self.cluster.services[name].spec
