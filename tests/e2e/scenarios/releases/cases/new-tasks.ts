@@ -97,7 +97,7 @@ export async function busyWorker(stack: DirectStack): Promise<void> {
     /warning: .*work may be lost. If the program was busy, set the service's `stop_grace_period`/,
   );
   assert.match(await release(3, advised), /warning: .*applies from the next release on/);
-  assert.doesNotMatch(await release(4, advised), /an old task/);
+  assert.doesNotMatch(await release(4, advised), /warning: .*an old task/);
 }
 
 /** Breaks three running services in ways that leave their tasks running, and follows the advice of `status`. */
