@@ -149,6 +149,7 @@ class Deployment:
                 or self.check_sites()
                 or self.finish(Goal.SERVICES)
                 or self.finish(Goal.DRAINED)
+                or self.check_routes_without_stopped_backends()
                 # A task may have crashed while the URLs were awaited.
                 or self.await_services(Goal.DRAINED)
             )
@@ -213,6 +214,12 @@ class Deployment:
 
     def check_routes(self) -> list[Finding]:
         return self.route_check.errors(self.monitor, self.status_check, self.poll_services)
+
+    def check_routes_without_stopped_backends(self) -> list[Finding]:
+        """Checks the routes again if this release has scaled a backend to 0. That backend's last task may
+        still have responded during the first check."""
+        fronts = {route.service for route in self.route_check.routes}
+        return self.check_routes() if any(map(self.status_check.stopped_behind, fronts)) else []
 
     def check_pages(self) -> list[Finding]:
         errors = self.status_check.errors(self.monitor, self.poll_services)

@@ -151,14 +151,14 @@ def test_a_worker_that_depends_on_the_site_is_not_taken_for_its_missing_backend(
     assert release.broken_seconds < JOB
 
 
-@pytest.mark.parametrize("listening", [["other"], []], ids=["backend", "worker"])
-def test_the_routes_are_checked_after_a_backend_with_no_replicas_has_stopped(monkeypatch, listening):
-    services = {"web": site(), "other": server()}
-    release = TimedRelease(monkeypatch, services, works, {("other", 1): 30}, listening=listening)
-    release.services["other"] = server(replicas=0)
+def test_the_routes_are_checked_after_a_backend_with_no_replicas_has_stopped(monkeypatch):
+    services = {"web": site(environment={"API": "http://api:8000"}), "api": server()}
+    release = TimedRelease(monkeypatch, services, works, {("api", 1): JOB}, listening=["api"])
+    release.services["api"] = server(replicas=0)
 
     assert release.run() == ""
-    assert (release.route_checks[0] >= 30) == bool(listening)
+    first, last = release.route_checks
+    assert first < JOB <= last
 
 
 def test_each_replica_gets_its_time_to_warm_up(monkeypatch):

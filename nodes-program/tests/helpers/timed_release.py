@@ -110,7 +110,8 @@ class TimedRelease:
         for name in STUBS.split():
             patch(deployment, name, MagicMock())
         patch(deployment, "WrittenFiles", lambda *_: MagicMock(archive_before_deletion=lambda *_: []))
-        patch(deployment, "RouteCheck", lambda *_: MagicMock(errors=self.check_routes, failed=[]))
+        route_check = MagicMock(errors=self.check_routes, failed=[], routes=[url.route])
+        patch(deployment, "RouteCheck", lambda *_: route_check)
         patch(deployment, "ServiceCheck", lambda *_: MagicMock(errors=lambda _: []))
         for name in ("clean_up", "pin_new_tasks"):
             patch(deployment.Deployment, name, MagicMock())

@@ -90,12 +90,10 @@ class Stages:
         if goal is Goal.SITES:
             working = {name for name in unfinished if self.is_ready_for_verdict(name)}
             unfinished -= working | self.held_back()
-        for name, service in self.monitor.watched.items():
-            # The last task of a stopped backend still responds while it drains, so a site would seem to work.
-            is_stopped_backend = not service.spec.replicas and name not in self.background
-            must_drain = (goal is Goal.DRAINED or is_stopped_backend) and not service.plan.was_failing
-            if must_drain and self.monitor.is_draining(name):
-                unfinished.add(name)
+        if goal is Goal.DRAINED:
+            watched = self.monitor.watched.items()
+            expected = (name for name, service in watched if not service.plan.was_failing)
+            unfinished.update(filter(self.monitor.is_draining, expected))
         return unfinished.union(self.awaited_one_offs())
 
     def pending(self) -> set[str]:

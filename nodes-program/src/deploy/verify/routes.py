@@ -133,8 +133,10 @@ class RouteCheck:
         timeout_for = partial(self.timeout_for, monitor, statuses)
         progress = partial(self.progress_message, monitor)
         problems = partial(timed_problems, self.proxy, statuses.downtime)
+        # An earlier call has warned of the others.
+        routes = [route for route in self.routes if route not in self.allowed_to_fail]
 
-        for overdue in overdue_problems(self.console, self.routes, problems, timeout_for, progress, poll):
+        for overdue in overdue_problems(self.console, routes, problems, timeout_for, progress, poll):
             excuses = {
                 route: self.reason_to_only_warn(statuses, route, problem)
                 for route, problem in overdue.items()
