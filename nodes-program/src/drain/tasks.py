@@ -113,9 +113,10 @@ def left_worse_off(
 
     wait_until(who, seconds, "its tasks to run elsewhere", is_decided)
     if not swarm.is_up(node_id):
-        if not await_report(who, node_id):
-            return ["the replicas could not be counted, because the node's state is unknown"]
+        await_report(who, node_id)
         swarm = inspect_swarm(who)
+        if not swarm.is_up(node_id) and state_of(node_id) in ("unknown", "ready"):
+            return ["the replicas could not be counted, because the node's state is unknown"]
 
     for service in services_with_fewer_tasks():
         if any(task.node_id == node_id and not task.has_exited for task in service.stopped_replicas):
