@@ -58,8 +58,8 @@ def main(
             node,
             node_id,
             kept,
-            "its state is unknown, so its files and tasks cannot be checked. Wait until 'docker node ls' shows"
-            " the node as Ready or Down, then run 'pulumi up' again",
+            "its state is unknown, so its files and tasks cannot be checked. Wait until 'docker node ls'"
+            " shows the node as Ready or Down, then run 'pulumi up' again",
         )
     if reason := files_in_the_way(node, node_id, leaves_first == "true", own_host):
         stay(node, node_id, kept, reason)
