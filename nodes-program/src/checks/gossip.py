@@ -35,14 +35,18 @@ def read_gossip(network_id: str) -> Gossip:
     return Gossip(frozenset(peer["IP"] for peer in peers), parse_endpoints(read_tables(network_id)))
 
 
-def read_tables(network_id: str) -> str:
-    # The namespace's name has a counter, and as much of the ID as fits into 12 characters.
-    namespaces = sorted(Path(NAMESPACES).glob(f"*-{network_id[:9]}*"))
+def namespace_of(network_id: str) -> Path:
+    # The name has a counter, and as much of the ID as fits into 12 characters. Docker 29.10 uses the whole
+    # ID, and the subfolder `overlay`.
+    namespaces = sorted(Path(NAMESPACES).rglob(f"*-{network_id[:9]}*"))
     if not namespaces:
         raise FileNotFoundError(f"{NAMESPACES} has no namespace of the network {network_id}")
+    return namespaces[-1]
 
+
+def read_tables(network_id: str) -> str:
     script = "ip neighbour show nud permanent && bridge fdb show"
-    command = ["timeout", str(SECONDS), "nsenter", f"--net={namespaces[-1]}", "sh", "-c", script]
+    command = ["timeout", str(SECONDS), "nsenter", f"--net={namespace_of(network_id)}", "sh", "-c", script]
     result = subprocess.run(command, capture_output=True, text=True, check=False)
     if result.returncode != 0:
         raise OSError(result.stderr.strip() or f"`{script}` did not end within {SECONDS} s")

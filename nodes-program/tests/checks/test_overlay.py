@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from checks import overlay
+from checks import gossip, overlay
 from checks.echo import icmp_socket_in
 from checks.gossip import Gossip, parse_endpoints
 from model.swarm import Network, Node, Swarm
@@ -137,6 +137,15 @@ def test_the_kernel_s_tables_give_the_endpoints_of_each_node():
 02:42:0a:00:00:0c dev vxlan0 dst 10.110.0.3 link-netnsid 0 self permanent
 """
     assert parse_endpoints(tables) == {"10.110.0.3": ["10.0.0.3", "10.0.0.12"]}
+
+
+@pytest.mark.parametrize("name", ["1-mxppax3p3z", "overlay/0-mxppax3p3z8ik8pfxhnuh26li"])
+def test_the_namespace_of_a_network_is_found_with_any_version_of_docker(name, monkeypatch, tmp_path):
+    (tmp_path / "overlay").mkdir()
+    for file in (name, "ingress_sbox", "lb_mxppax3p3", "overlay/0-qx161o2i8llxhqqd3f5xrmliz"):
+        (tmp_path / file).touch()
+    monkeypatch.setattr(gossip, "NAMESPACES", str(tmp_path))
+    assert gossip.namespace_of("mxppax3p3z8ik8pfxhnuh26li") == tmp_path / name
 
 
 def test_a_separate_data_path_is_tested_and_named_as_far_as_its_addresses_are_known(lab):
