@@ -7,6 +7,7 @@ import { say } from "../runner/make-world";
 
 /** An emulated machine takes its time. */
 const ANSWER_SECONDS = 20;
+const SHOWN_FAILURES = 5;
 
 /** Returns a page, by a connection of its own. @throws Unless its status is 200. */
 export function pageAt(
@@ -50,6 +51,8 @@ export function startTraffic(title: string, send: () => Promise<unknown>, everyM
     const seconds = failures.map(({ second }) => second);
     const span = failures.length > 0 ? `, from ${Math.min(...seconds)} s to ${Math.max(...seconds)} s` : "";
     say(`       ${title}: ${failures.length} of ${requests.length} requests failed${span}`);
+    for (const { second, reason } of failures.slice(0, SHOWN_FAILURES))
+      say(`         ${second} s: ${reason}`);
     return failures.map(({ reason }) => `${title}: ${reason}`);
   };
   let result: Promise<string[]> | undefined;
