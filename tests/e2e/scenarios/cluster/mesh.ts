@@ -170,14 +170,25 @@ async function answers(world: World): Promise<void> {
   assert.equal(await inContainer(world, "site_closed", tries.join("; ")), "1\n1\n1");
 }
 
-/** Requests each URL twice a second throughout a change, and returns the names of the URLs at which a request has failed. */
+/**
+ * Returns the pause between requests in ms: half a second, or longer if the machine is so slow that the requests
+ * would take over a third of its time. They would otherwise pile up, and fail without any change.
+ */
+async function pauseFor(urls: readonly string[]): Promise<number> {
+  const began = performance.now();
+  for (const url of urls) await pageAt(url);
+  return Math.max(500, 3 * (performance.now() - began));
+}
+
+/** Requests each URL throughout a change, and returns the names of the URLs at which a request has failed. */
 async function failingUrls(
   title: string,
   urls: Readonly<Record<string, string>>,
   change: () => Promise<unknown>,
 ): Promise<string[]> {
+  const pause = await pauseFor(Object.values(urls));
   const traffic = Object.entries(urls).map(([name, url]) =>
-    startTraffic(`${title}, ${name}`, () => pageAt(url), 500),
+    startTraffic(`${title}, ${name}`, () => pageAt(url), pause),
   );
   const stop = () => Promise.all(traffic.map(requests => requests.stop()));
   await change().finally(stop);
