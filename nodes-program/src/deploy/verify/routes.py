@@ -133,7 +133,7 @@ class RouteCheck:
         timeout_for = partial(self.timeout_for, monitor, statuses)
         progress = partial(self.progress_message, monitor)
         problems = partial(timed_problems, self.proxy, statuses.downtime)
-        # An earlier call has warned of the others.
+        # Skip the routes that an earlier call has warned of.
         routes = [route for route in self.routes if route not in self.allowed_to_fail]
 
         for overdue in overdue_problems(self.console, routes, problems, timeout_for, progress, poll):
