@@ -149,7 +149,7 @@ class Deployment:
                 or self.check_sites()
                 or self.finish(Goal.SERVICES)
                 or self.finish(Goal.DRAINED)
-                or self.check_routes_without_stopped_backends()
+                or self.recheck_routes_if_a_backend_stopped()
                 # A task may have crashed while the URLs were awaited.
                 or self.await_services(Goal.DRAINED)
             )
@@ -215,7 +215,7 @@ class Deployment:
     def check_routes(self) -> list[Finding]:
         return self.route_check.errors(self.monitor, self.status_check, self.poll_services)
 
-    def check_routes_without_stopped_backends(self) -> list[Finding]:
+    def recheck_routes_if_a_backend_stopped(self) -> list[Finding]:
         """Checks the routes again if this release has scaled a backend to 0. That backend's last task may
         still have responded during the first check."""
         fronts = {route.service for route in self.route_check.routes}

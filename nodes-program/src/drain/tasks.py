@@ -108,14 +108,14 @@ def left_worse_off(
         swarm = inspect_swarm(who)
         if not swarm.is_up(node_id):
             # Replicas are compared only while the node is ready. After an election, wait for its report.
-            return state_of(node_id) not in ("unknown", "ready")
+            return not may_be_up(node_id)
         return not services_yet_to_recover() or any(map(is_hopeless, services_yet_to_recover()))
 
     wait_until(who, seconds, "its tasks to run elsewhere", is_decided)
     if not swarm.is_up(node_id):
         await_report(who, node_id)
         swarm = inspect_swarm(who)
-        if not swarm.is_up(node_id) and state_of(node_id) in ("unknown", "ready"):
+        if not swarm.is_up(node_id) and may_be_up(node_id):
             return ["the replicas could not be counted, because the node's state is unknown"]
 
     for service in services_with_fewer_tasks():
@@ -190,3 +190,7 @@ def await_report(who: str, node_id: str) -> bool:
 
 def is_up(node_id: str) -> bool:
     return state_of(node_id) == "ready"
+
+
+def may_be_up(node_id: str) -> bool:
+    return state_of(node_id) in ("unknown", "ready")
