@@ -35,14 +35,30 @@ export interface Traffic {
   stop(): Promise<string[]>;
 }
 
-/** Begins a request every `everyMs`, even while earlier requests wait, as independent visitors do. */
-export function startTraffic(title: string, send: () => Promise<unknown>, everyMs = 200): Traffic {
+/**
+ * Begins a request every `everyMs`, even while earlier requests wait, as independent visitors do.
+ *
+ * @param mostOpen No request begins while this many requests are open. By default, there is no limit.
+ */
+export function startTraffic(
+  title: string,
+  send: () => Promise<unknown>,
+  everyMs = 200,
+  mostOpen = Infinity,
+): Traffic {
   const started = Date.now();
   const requests: Promise<unknown>[] = [];
   const failures: { second: number; reason: string }[] = [];
+  let open = 0;
   const timer = setInterval(() => {
+    if (open >= mostOpen) return;
+    open++;
     const second = (Date.now() - started) / 1000;
-    requests.push(send().catch((error: unknown) => failures.push({ second, reason: messageOf(error) })));
+    requests.push(
+      send()
+        .catch((error: unknown) => failures.push({ second, reason: messageOf(error) }))
+        .finally(() => open--),
+    );
   }, everyMs);
 
   const finish = async () => {
