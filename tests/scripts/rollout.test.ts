@@ -210,6 +210,31 @@ describe("nodes that were changed", () => {
     expect(host.labels("w0").join()).not.toContain("rollout");
   });
 
+  test.each([
+    ["the only manager waits for a worker", { State: "ready" }, true],
+    ["the only manager waits for a worker whose state is unknown", { State: "unknown" }, true],
+    ["the only manager does not wait for a worker that is down", { State: "down" }, false],
+    ["the only droplet does not wait", undefined, false],
+    ["one of two managers does not wait", { Role: "manager", Reachability: "reachable" }, false],
+  ] as const)("get their tasks back once the overlay networks work: %s", async (_, other, waits) => {
+    const manager = changed(drainedFor(), { Role: "manager", Reachability: "reachable" });
+    const host = new FakeHost().manager().node("m0", manager);
+    if (other) host.node("other", named("other", other));
+    // The fake host has no namespace of this network, so it never hears from another node.
+    Object.assign(host.engine.objects.networks.ingress ?? {}, { Ingress: true });
+    let drainedLooks = 0;
+    host.engine.when(/^GET \/networks/, () => {
+      if (availability(host, "m0") === "drain") drainedLooks++;
+    });
+    const { code, stderr } = await roll(host, { NAMES: "" });
+    expect(code).toBe(0);
+    expect(drainedLooks > 10).toBe(waits);
+    expect(/waited 90 s for the overlay networks.*\n.*warning: its tasks may not reach/.test(stderr)).toBe(
+      waits,
+    );
+    expect(availability(host, "m0")).toBe("active");
+  });
+
   test("keep an availability that the program has requested since", async () => {
     const asked = { "digitalocean-swarm.availability": "drain" };
     const host = new FakeHost().manager().node("w0", changed({ ...drainedFor(), ...asked }));

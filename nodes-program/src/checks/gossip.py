@@ -17,6 +17,9 @@ from shared.engine import ask
 
 NAMESPACES = "/var/run/docker/netns"
 SECONDS = 10
+# After the only manager's engine has restarted, the other nodes need up to a minute to gossip with it again,
+# and up to 30 s more to send it their endpoints.
+REJOIN_SECONDS = 90
 NEIGHBOUR = re.compile(r"^([\d.]+) dev \S+ lladdr (\S+)", re.MULTILINE)
 FORWARDING = re.compile(r"^(\S+) dev \S+ dst (\S+)", re.MULTILINE)
 
@@ -33,6 +36,19 @@ def read_gossip(network_id: str) -> Gossip:
     """Raises OSError if the kernel's tables cannot be read."""
     peers = ask("GET", f"/networks/{network_id}").get("Peers") or []
     return Gossip(frozenset(peer["IP"] for peer in peers), parse_endpoints(read_tables(network_id)))
+
+
+def has_heard_from(node_count: int) -> bool:
+    """Returns whether this node knows the endpoints of at least `node_count` other nodes. Only the ingress
+    network spans all nodes, so without that network there is nothing to wait for."""
+    ingress = next((network for network in ask("GET", "/networks") if network.get("Ingress")), None)
+    if not ingress or not node_count:
+        return True
+    try:
+        return len(parse_endpoints(read_tables(ingress["Id"]))) >= node_count
+    except OSError:
+        # An engine that has just started may not have created the network's namespace yet.
+        return False
 
 
 def namespace_of(network_id: str) -> Path:

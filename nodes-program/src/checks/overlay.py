@@ -16,7 +16,7 @@ from itertools import count
 from typing import Optional
 
 from checks.echo import answered, icmp_socket_in
-from checks.gossip import NAMESPACES, Gossip, read_gossip
+from checks.gossip import NAMESPACES, REJOIN_SECONDS, Gossip, read_gossip
 from checks.violation import Rule, Violation
 from client.inspect import local_node_id
 from model.swarm import Node, Swarm
@@ -27,8 +27,6 @@ SANDBOX = f"{NAMESPACES}/ingress_sbox"
 # A path that fails is tried again for this long, so that a lost packet or a starting engine is no problem.
 SECONDS = 6
 ROUND_SECONDS = 1
-# After a manager's engine has restarted, the other nodes need up to a minute to gossip with it again.
-REJOIN_SECONDS = 90
 # The sizes of the requests. The sandbox splits the large request into packets of the greatest size allowed.
 SMALL = 8
 LARGE = 1500

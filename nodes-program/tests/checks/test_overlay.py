@@ -164,3 +164,21 @@ def test_a_probe_that_cannot_run_is_unchecked(lab, monkeypatch):
 
     lab.swarm = replace(lab.swarm, networks={})
     assert lab.check() == ([], ["the overlay networks are unchecked: the swarm has no ingress network"])
+
+
+@pytest.mark.parametrize(("heard", "expected"), [(0, False), (1, False), (2, True)])
+def test_a_node_has_heard_from_two_nodes_once_it_knows_an_endpoint_of_each(monkeypatch, heard, expected):
+    tables = "".join(
+        f"10.9.{task}.{i} dev vxlan0 lladdr 02:{task}:{i} PERMANENT\n"
+        f"02:{task}:{i} dev vxlan0 dst 10.0.0.{i}\n"
+        for i in range(heard)
+        for task in range(2)
+    )
+    monkeypatch.setattr(gossip, "ask", lambda *_: [{"Id": "other"}, {"Id": "mesh", "Ingress": True}])
+    monkeypatch.setattr(gossip, "read_tables", {"mesh": tables}.get)
+    assert gossip.has_heard_from(2) is expected
+
+
+def test_a_node_has_nothing_to_hear_without_an_ingress_network(monkeypatch):
+    monkeypatch.setattr(gossip, "ask", lambda *_: [{"Id": "other"}])
+    assert gossip.has_heard_from(2)

@@ -246,6 +246,16 @@ export const ROLLOUTS: readonly Scenario[] = [
       await settled(world);
       await wellFormed(world, clusterId);
       await must(world, world.node("worker-1"), "test ! -e /run/since-boot");
+
+      // The only manager is back only when it gossips with its workers again, which they try once a minute.
+      const daemon = { raw: { "max-concurrent-downloads": 2 } };
+      const restart = await world.up({
+        ...replaced,
+        managers: managers(1, { daemon }),
+        maintenance: "summer",
+      });
+      assert.equal(await world.onControl("docker network inspect --format '{{len .Peers}}' ingress"), "3");
+      assert.doesNotMatch(restart.log, /waited \d+ s for the overlay networks/);
     },
   },
 ];
