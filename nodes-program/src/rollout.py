@@ -11,7 +11,7 @@ In: cluster: the swarm's ID. names: the nodes of the next batch, as words; empty
 import json
 from typing import Optional
 
-from checks.gossip import REJOIN_SECONDS, has_heard_from
+from checks.rejoin import await_rejoin
 from client.inspect import inspect_nodes, inspect_quorum, inspect_swarm
 from data.pins import announce_drains, require_pins
 from drain.prepare import prepare_drain
@@ -229,19 +229,9 @@ def give_back(node: Json, seconds: int) -> None:
             " again",
         )
 
-    what = "the overlay networks to reach the other nodes"
-    if is_manager(node) and not wait_until(name, REJOIN_SECONDS, what, has_rejoined):
-        say(name, "warning: its tasks may not reach other nodes. Run 'digitalocean-swarm status' afterwards")
+    if is_manager(node):
+        await_rejoin(name)
     change_node(name, node["ID"], given_back)
-
-
-def has_rejoined() -> bool:
-    """Returns whether tasks on a restarted manager would reach those on other nodes. A starting engine
-    rejoins at once through another manager. The only manager, which runs this script, must wait until its
-    workers contact it."""
-    nodes = list_nodes()
-    states = [node["Status"]["State"] for node in nodes if not is_manager(node)]
-    return len(nodes) - len(states) > 1 or has_heard_from(states.count("ready") + states.count("unknown"))
 
 
 def given_back(spec: Json) -> Json:

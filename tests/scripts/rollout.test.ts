@@ -229,9 +229,8 @@ describe("nodes that were changed", () => {
     const { code, stderr } = await roll(host, { NAMES: "" });
     expect(code).toBe(0);
     expect(drainedLooks > 10).toBe(waits);
-    expect(/waited 90 s for the overlay networks.*\n.*warning: its tasks may not reach/.test(stderr)).toBe(
-      waits,
-    );
+    const warning = /waited 90 s for the overlay networks.*\n.*warning: its tasks may not .* no namespace/;
+    expect(warning.test(stderr)).toBe(waits);
     expect(availability(host, "m0")).toBe("active");
   });
 

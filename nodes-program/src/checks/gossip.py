@@ -18,7 +18,7 @@ from shared.engine import ask
 NAMESPACES = "/var/run/docker/netns"
 SECONDS = 10
 # After the only manager's engine has restarted, the other nodes need up to a minute to gossip with it again,
-# and up to 30 s more to send it their endpoints.
+# and up to 30 s more to send it their endpoints (`rejoinClusterInterval` and `PushPullInterval` in Docker).
 REJOIN_SECONDS = 90
 NEIGHBOUR = re.compile(r"^([\d.]+) dev \S+ lladdr (\S+)", re.MULTILINE)
 FORWARDING = re.compile(r"^(\S+) dev \S+ dst (\S+)", re.MULTILINE)
@@ -40,15 +40,12 @@ def read_gossip(network_id: str) -> Gossip:
 
 def has_heard_from(node_count: int) -> bool:
     """Returns whether this node knows the endpoints of at least `node_count` other nodes. Only the ingress
-    network spans all nodes, so without that network there is nothing to wait for."""
+    network spans all nodes, so without that network there is nothing to wait for. Raises OSError if the
+    kernel's tables cannot be read."""
     ingress = next((network for network in ask("GET", "/networks") if network.get("Ingress")), None)
     if not ingress or not node_count:
         return True
-    try:
-        return len(parse_endpoints(read_tables(ingress["Id"]))) >= node_count
-    except OSError:
-        # An engine that has just started may not have created the network's namespace yet.
-        return False
+    return len(parse_endpoints(read_tables(ingress["Id"]))) >= node_count
 
 
 def namespace_of(network_id: str) -> Path:

@@ -20,6 +20,7 @@ from model.swarm import Swarm
 from shared.progress import WAIT_SECONDS, say, wait_until
 from shared.swarm import look_at_node
 
+STATES_THAT_MAY_BE_UP = ("unknown", "ready")
 # Why the scheduler skips a node (manager/scheduler/filter.go of swarmkit). EXCLUDED: the node may not run the
 # task. TAKEN: another task on it is in the way. With any other reason the node lacks a resource.
 EXCLUDED = r"not available for new tasks|scheduling constraints not satisfied|unsupported platform"
@@ -193,4 +194,4 @@ def is_up(node_id: str) -> bool:
 
 
 def may_be_up(node_id: str) -> bool:
-    return state_of(node_id) in ("unknown", "ready")
+    return state_of(node_id) in STATES_THAT_MAY_BE_UP
