@@ -24,6 +24,7 @@ const COMMITS = {
   "0.10.0": "52a2b0a6",
   "0.11.0": "3334d852",
   "0.12.0": "b4466d17",
+  "0.13.0": "c75e1ab6",
 } as const;
 
 export type Version = keyof typeof COMMITS;

@@ -102,7 +102,8 @@ export const GUIDES: readonly Scenario[] = [
   upgradeOf("0.9.0"),
   upgradeOf("0.10.0"),
   upgradeOf("0.11.0"),
-  inLongGate(upgradeOf("0.12.0")),
+  upgradeOf("0.12.0"),
+  inLongGate(upgradeOf("0.13.0")),
 ];
 
 function upgradeOf(version: Version): Scenario {
