@@ -14,7 +14,8 @@ export const ASSIGNMENT_FAILURES = ["refused", "errored", "action-missing", "sta
 export type AssignmentFailure = (typeof ASSIGNMENT_FAILURES)[number];
 
 /** The settings that say for how long the API lags behind a change of one resource. */
-export type Lag = "reservedIpLagMs" | "addressLagMs" | "releaseLagMs" | "keyLagMs";
+export type Lag =
+  "reservedIpLagMs" | "addressLagMs" | "releaseLagMs" | "keyLagMs" | "newKeyLagMs" | "newResourceLagMs";
 
 /** The settings that a test can change. */
 export interface BehaviourSettings {
@@ -60,8 +61,12 @@ export interface BehaviourSettings {
   readonly addressLagMs: number;
   /** How long a reserved IP cannot be released after it has lost its droplet, in milliseconds. @default 0 */
   readonly releaseLagMs: number;
-  /** How long every second read of a new SSH key gets 404, in milliseconds. @default 0 */
+  /** How long every second read of a new SSH key gets 404, and droplets with that key are refused, in milliseconds. @default 0 */
   readonly keyLagMs: number;
+  /** How long droplets with a new SSH key are refused, although the key can be read, in milliseconds. @default 0 */
+  readonly newKeyLagMs: number;
+  /** How long a new tag, VPC or volume is refused in the requests for other resources, in milliseconds. @default 0 */
+  readonly newResourceLagMs: number;
   /** Whether new droplets are accepted, and then disappear without booting. @default false */
   readonly dropletsVanish: boolean;
   /** Whether new load balancers get the status `errored`, and no address. @default false */
@@ -87,6 +92,8 @@ const DEFAULTS: BehaviourSettings = {
   addressLagMs: 0,
   releaseLagMs: 0,
   keyLagMs: 0,
+  newKeyLagMs: 0,
+  newResourceLagMs: 0,
   dropletsVanish: false,
   balancersFail: false,
   assignmentFailures: [],

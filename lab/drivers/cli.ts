@@ -181,7 +181,7 @@ export class CliDriver implements Driver {
 
   private async run<Outcome>(
     verb: string,
-    { onOutput, kill }: Pick<UpOptions, "onOutput" | "kill">,
+    { onOutput, kill, interrupt }: Pick<UpOptions, "onOutput" | "kill" | "interrupt">,
     act: (common: Pick<AutomationOptions, "onOutput" | "onError" | "onEvent" | "color">) => Promise<Outcome>,
   ): Promise<RunResult & { readonly outcome: Outcome }> {
     const seen: TimedEvent[] = [];
@@ -197,6 +197,12 @@ export class CliDriver implements Driver {
     }, LONGEST_RUN * 1000);
     const killed = () => this.kill();
     kill?.addEventListener("abort", killed);
+    let secondPress: NodeJS.Timeout | undefined;
+    const interrupted = () => {
+      this.kill("SIGINT");
+      secondPress = setTimeout(() => this.kill("SIGINT"), 1000);
+    };
+    interrupt?.addEventListener("abort", interrupted);
     const started = Date.now();
     try {
       const outcome = await act({
@@ -213,19 +219,21 @@ export class CliDriver implements Driver {
       throw new RunFailed(failure, log, { cause: error });
     } finally {
       clearTimeout(timer);
+      clearTimeout(secondPress);
       kill?.removeEventListener("abort", killed);
+      interrupt?.removeEventListener("abort", interrupted);
     }
   }
 
   /**
-   * Kills the running `pulumi` process with SIGKILL. The Automation API can only interrupt a run, and Pulumi then finishes
+   * Sends a signal to the running `pulumi` process. The Automation API can interrupt a run only once, and Pulumi then finishes
    * the steps in progress. The process that the Automation API started may be a wrapper, as in the npm package `pulumi`,
    * so this method also searches that process's descendants for `pulumi` processes.
    */
-  private kill(): void {
+  private kill(signal: NodeJS.Signals = "SIGKILL"): void {
     for (const pid of processesIn(realpathSync(this.dir), "pulumi")) {
       this.orphans.push(...childrenOf(pid));
-      killProcess(pid);
+      killProcess(pid, signal);
     }
   }
 

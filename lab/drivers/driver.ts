@@ -84,6 +84,8 @@ export interface UpOptions extends RunOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** Aborting this signal kills the run immediately with SIGKILL. */
   readonly kill?: AbortSignal;
+  /** Aborting this signal presses Ctrl-C twice, with a pause of a second. Only the CLI driver uses it. */
+  readonly interrupt?: AbortSignal;
 }
 
 /** Runs Pulumi operations, such as `up` and `destroy`, on one Pulumi stack. */

@@ -32,10 +32,10 @@ export function processesIn(dir: string, name: string, pid = process.pid): numbe
   }
 }
 
-/** Kills a process with SIGKILL. Does nothing if the process has already exited. */
-export function killProcess(pid: number): void {
+/** Sends a signal to a process. Does nothing if the process has already exited. */
+export function killProcess(pid: number, signal: NodeJS.Signals = "SIGKILL"): void {
   try {
-    process.kill(pid, "SIGKILL");
+    process.kill(pid, signal);
   } catch (error) {
     ignoreIfExited(error);
   }

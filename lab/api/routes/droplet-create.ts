@@ -5,7 +5,7 @@ import { timestamp } from "../actions";
 import { newAddresses, takenAddresses } from "../address-pools";
 import { checkSizeInRegion, findRegion, findSize } from "../catalog";
 import { type App, baseOf, type Context } from "../context";
-import { unprocessable } from "../errors";
+import { notFound, unprocessable } from "../errors";
 import { checkImageFits, findImage, imageKey } from "../images";
 import { assignment } from "../projects";
 import type { ActionRecord, DropletRecord, VpcRecord } from "../records";
@@ -92,7 +92,9 @@ interface Plan {
   readonly volumeIds: string[];
 }
 
-function check({ store }: Context, body: CreateRequest): Plan {
+function check({ store, behaviour }: Context, body: CreateRequest): Plan {
+  const isNewKey = (id: number) =>
+    behaviour.isLagging("newKeyLagMs", id) || behaviour.isLagging("keyLagMs", id);
   const size = findSize(body.size);
   const image = findImage(store, body.image);
   if (size === undefined) throw unprocessable("You specified an invalid size for Droplet creation.");
@@ -109,10 +111,12 @@ function check({ store }: Context, body: CreateRequest): Plan {
   const tags = body.tags ?? [];
   tags.forEach(checkTagName);
   const keys = (body.ssh_keys ?? []).map(key => ({ key, record: findKey(store, key) }));
-  const unknown = keys.filter(({ record }) => record === undefined).map(({ key }) => key);
+  const unknown = keys.filter(({ record }) => !record || isNewKey(record.id)).map(({ key }) => key);
   if (unknown.length > 0) {
     throw unprocessable(`${unknown.join(", ")} are invalid key identifiers for Droplet creation.`);
   }
+  const volumeIds = (body.volumes ?? []).map(volume => (typeof volume === "string" ? volume : volume.id));
+  if (volumeIds.some(id => behaviour.isLagging("newResourceLagMs", id))) throw notFound();
   return {
     region: region.slug,
     size: size.slug,
@@ -124,7 +128,7 @@ function check({ store }: Context, body: CreateRequest): Plan {
     features: featuresOf(body),
     isPrivate: body.public_networking === false,
     tags,
-    volumeIds: (body.volumes ?? []).map(volume => (typeof volume === "string" ? volume : volume.id)),
+    volumeIds,
   };
 }
 
@@ -147,7 +151,8 @@ function featuresOf(body: CreateRequest): string[] {
 async function chooseVpc(context: Context, body: CreateRequest, region: string): Promise<VpcRecord> {
   if (body.vpc_uuid === undefined || body.vpc_uuid === "") return defaultVpc(context, region);
   const vpc = context.store.vpcs.get(body.vpc_uuid);
-  if (vpc === undefined) throw unprocessable("You specified an invalid VPC for Droplet creation.");
+  if (vpc === undefined || context.behaviour.isLagging("newResourceLagMs", vpc.id))
+    throw unprocessable("You specified an invalid VPC for Droplet creation.");
   if (vpc.region !== region) throw unprocessable("The VPC must be in the same region as the Droplet.");
   return vpc;
 }

@@ -5,7 +5,7 @@ import { Type } from "@fastify/type-provider-typebox";
 
 import { timestamp } from "../actions";
 import type { App, Context } from "../context";
-import { existing } from "../errors";
+import { existing, unprocessable } from "../errors";
 import { FirewallBody, readFirewall } from "../firewall-input";
 import { PageQuery, paginate } from "../paging";
 import type { FirewallRecord } from "../records";
@@ -22,7 +22,13 @@ function requireFirewall(store: Store, id: string): FirewallRecord {
 
 /** Serves firewalls: create, list, get, replace, delete. */
 export function firewallRoutes(app: App, context: Context): void {
-  const { store, firewalls } = context;
+  const { store, firewalls, behaviour } = context;
+  const refuseNewTags = (content: ReturnType<typeof readFirewall>) => {
+    const inRules = [...content.inbound, ...content.outbound].flatMap(({ target }) => target.tags ?? []);
+    const tag = [...content.tags, ...inRules].find(name => behaviour.isLagging("newResourceLagMs", name));
+    if (tag !== undefined) throw unprocessable(`tag ${tag} does not exist`);
+    return content;
+  };
   const params = FirewallParams;
   const changed = (): void => {
     store.changed();
@@ -32,7 +38,7 @@ export function firewallRoutes(app: App, context: Context): void {
   app.post("/v2/firewalls", { schema: { body: FirewallBody } }, (request, reply) => {
     const firewall: FirewallRecord = {
       id: randomUUID(),
-      ...readFirewall(store, request.body),
+      ...refuseNewTags(readFirewall(store, request.body)),
       createdAt: timestamp(),
     };
     store.firewalls.put(firewall);
@@ -50,7 +56,7 @@ export function firewallRoutes(app: App, context: Context): void {
 
   app.put("/v2/firewalls/:id", { schema: { params, body: FirewallBody } }, request => {
     const firewall = requireFirewall(store, request.params.id);
-    Object.assign(firewall, readFirewall(store, request.body, firewall));
+    Object.assign(firewall, refuseNewTags(readFirewall(store, request.body, firewall)));
     changed();
     return { firewall: firewallShape(context, firewall) };
   });

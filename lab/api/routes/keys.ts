@@ -54,6 +54,7 @@ export function keyRoutes(app: App, { store, behaviour }: Context): void {
       const record: KeyRecord = { id: store.newId(), name, publicKey: public_key, fingerprint };
       store.keys.put(record);
       behaviour.startLag("keyLagMs", record.id);
+      behaviour.startLag("newKeyLagMs", record.id);
       store.changed();
       return reply.code(201).send({ ssh_key: keyShape(record) });
     },

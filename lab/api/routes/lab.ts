@@ -51,6 +51,8 @@ const BehaviourBody = Type.Partial(
     addressLagMs: Milliseconds,
     releaseLagMs: Milliseconds,
     keyLagMs: Milliseconds,
+    newKeyLagMs: Milliseconds,
+    newResourceLagMs: Milliseconds,
     dropletsVanish: Type.Boolean(),
     balancersFail: Type.Boolean(),
     assignmentFailures: Type.Array(Type.Enum(ASSIGNMENT_FAILURES)),

@@ -23,7 +23,7 @@ const Resources = Type.Object({
  * to it.
  */
 export function tagRoutes(app: App, context: Context): void {
-  const { store, firewalls } = context;
+  const { store, firewalls, behaviour } = context;
   const params = Type.Object({ name: Type.String() });
   const find = (name: string): TagRecord => existing(store.tags.get(name));
   const resources = (body: Static<typeof Resources>): (DropletRecord | VolumeRecord)[] =>
@@ -45,6 +45,7 @@ export function tagRoutes(app: App, context: Context): void {
 
   app.post("/v2/tags", { schema: { body: Type.Object({ name: Type.String() }) } }, (request, reply) => {
     // The DigitalOcean provider creates a tag each time that it tags a droplet, so it is not an error if the tag exists.
+    if (!store.tags.get(request.body.name)) behaviour.startLag("newResourceLagMs", request.body.name);
     const tag = ensureTag(store, request.body.name);
     return reply.code(201).send({ tag: tagShape(context, tag) });
   });

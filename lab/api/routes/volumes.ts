@@ -36,6 +36,7 @@ export function volumeRoutes(app: App, context: Context): void {
   app.post("/v2/volumes", { schema: { body: CreateBody } }, async (request, reply) => {
     // Volumes are created sequentially, so that two concurrent requests cannot both pass the check for a unique name.
     const volume = await lanes.run("volumes", () => create(context, request.body));
+    context.behaviour.startLag("newResourceLagMs", volume.id);
     return reply.code(201).send({ volume: volumeShape(volume) });
   });
 

@@ -35,6 +35,7 @@ export function vpcRoutes(app: App, context: Context): void {
     const { name, region, description = "", ip_range } = request.body;
     requireRegion(region);
     const vpc = await createVpc(context, { name, region, description, range: ip_range });
+    behaviour.startLag("newResourceLagMs", vpc.id);
     return reply.code(201).send({ vpc: vpcShape(vpc) });
   });
 

@@ -120,3 +120,42 @@ test("every second read misses a new SSH key", async () => {
   const read = async () => (await lab.get(`/v2/account/keys/${body.ssh_key.id}`)).status;
   expect([await read(), await read(), await read()]).toEqual([200, 404, 200]);
 });
+
+test.each(["keyLagMs", "newKeyLagMs"])("with %s, a droplet with a new SSH key is refused", async setting => {
+  const lab = await labWith({ [setting]: HOUR });
+  const { body } = await lab.post<{ ssh_key: { id: number } }>("/v2/account/keys", {
+    name: "key",
+    public_key: publicKey(),
+  });
+  const droplet = { name: "web", region: "fra1", size: "s-1vcpu-1gb", image: "ubuntu-24-04-x64" };
+
+  expect(await lab.post("/v2/droplets", { ...droplet, ssh_keys: [body.ssh_key.id] })).toMatchObject({
+    status: 422,
+    body: { message: expect.stringContaining("invalid key identifiers") },
+  });
+  expect((await lab.post("/v2/droplets", droplet)).status).toBe(202);
+});
+
+test("a new tag, VPC or volume is refused in the request for another resource", async () => {
+  const lab = await labWith({ newResourceLagMs: HOUR });
+  await lab.post("/v2/tags", { name: "web" });
+  const vpc = await lab.post<{ vpc: { id: string } }>("/v2/vpcs", { name: "own", region: "fra1" });
+  const volume = await lab.post<{ volume: { id: string } }>("/v2/volumes", {
+    name: "data",
+    region: "fra1",
+    size_gigabytes: 1,
+  });
+
+  const droplet = { name: "web", region: "fra1", size: "s-1vcpu-1gb", image: "ubuntu-24-04-x64" };
+  const rule = { protocol: "tcp", ports: "22", sources: { tags: ["web"] } };
+  const responses = [
+    await lab.post("/v2/firewalls", { name: "web", inbound_rules: [rule] }),
+    await lab.post("/v2/droplets", { ...droplet, vpc_uuid: vpc.body.vpc.id }),
+    await lab.post("/v2/droplets", { ...droplet, volumes: [volume.body.volume.id] }),
+  ];
+  expect(responses).toMatchObject([
+    { status: 422, body: { message: "tag web does not exist" } },
+    { status: 422, body: { message: expect.stringContaining("invalid VPC") } },
+    { status: 404 },
+  ]);
+});

@@ -19,14 +19,14 @@ test("a process is found by its name and directory, even below a wrapper, and ma
     const found = processesIn(dir, "sleep");
     expect(found).toEqual(childrenOf(here.shell.pid ?? 0));
     expect(processesIn(dir, "slee")).toEqual([]);
-    found.forEach(killProcess);
+    found.forEach(pid => killProcess(pid));
     expect(await here.ended).toEqual([137, null]);
-    found.forEach(killProcess);
+    found.forEach(pid => killProcess(pid));
     expect(processesIn(dir, "sleep")).toEqual([]);
     expect(elsewhere.shell.exitCode).toBeNull();
   } finally {
     for (const place of [dir, elsewhereDir]) {
-      processesIn(place, "sleep").forEach(killProcess);
+      processesIn(place, "sleep").forEach(pid => killProcess(pid));
       rmSync(place, { recursive: true });
     }
   }
