@@ -26,6 +26,7 @@ import { DeletionProtection } from "./guards/deletion-protection";
 import { releaseVolumes } from "./guards/lost-volumes";
 import { restoreRemovedTag } from "./guards/removed-tag";
 import { CLUSTER_TYPE } from "./guards/renamed-cluster";
+import { warnOfTwins } from "./guards/unknown-droplets";
 import { adviceOf } from "./last-state/advice";
 import { followAliases } from "./last-state/components";
 import { STATE_FORMAT } from "./last-state/format";
@@ -318,6 +319,11 @@ function createDroplets(context: ClusterContext, network: Network, key: LoginKey
   const [managers, ...workers] = pools.map(([, pool]) => pool) as [NodePool, ...NodePool[]];
   const [firstManager] = managers.nodes as [SwarmNode];
   releaseVolumes(gates.preflight, managers);
+  void warnOfTwins(
+    pools.flatMap(([, { droplets }]) => droplets),
+    network.tag,
+    gates.found,
+  );
   if (settings.project !== undefined) assignToProject(name, settings.project, [managers, ...workers], child);
   return { managers, workers, byName: Object.fromEntries(pools), firstManager };
 }

@@ -7,6 +7,7 @@
  */
 import type { Problem } from "../../components/common/problem";
 import { GOSSIP_PORT } from "../../components/network/ports";
+import { RANDOM_SUFFIX } from "../../components/nodes/generated-names";
 import type { ListedDroplet } from "../common/api";
 import type { EngineNode } from "../inspect/engine-objects";
 import { span } from "../inspect/facts";
@@ -92,8 +93,6 @@ export interface Listing {
   readonly reservedIps?: readonly ApiReservedIp[];
 }
 
-/** Pulumi appends a hyphen and seven random hex digits to the name of each resource. */
-const RANDOM_SUFFIX = /-[\da-f]{7}$/;
 /** The part of a droplet's or volume's name that follows the cluster's name: the pool and the node's number. */
 const POOL_AND_NUMBER = /^[a-z\d-]+-\d+-/;
 const BY_NAME = "its name fits the cluster";

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import type { AccountDroplet } from "../../components/account/checks";
 import { API_URL, RENEW_TOKEN, TOKEN_EXPIRED } from "../../components/account/token";
+import { namesUnknownResource } from "../../components/account/unknown-resource";
 import { CommandFailed, messageOf } from "./process";
 
 /** A response of the API, which may be an error response. */
@@ -49,6 +50,9 @@ const BACKOFF_SECONDS = [1, 2, 4, 8, 16, 32];
 /** DigitalOcean's short rate limit lasts a minute. A longer pause is not waited for. */
 const MAX_PAUSE_SECONDS = 60;
 
+/** For how long DigitalOcean may not know a resource that it has just created. */
+const NEW_FOR_MS = 120_000;
+
 type Method = "GET" | "POST" | "PUT" | "DELETE";
 
 /** An error response of the API. */
@@ -69,6 +73,8 @@ export class Api {
   /** Whether this client has created, updated or deleted a resource. */
   public hasMadeChanges = false;
   private readonly deadline: number;
+  /** When this client created a resource, by the resource's ID. */
+  private readonly creations = new Map<string, number>();
 
   /** @param endpoint - The URL of the API. */
   public constructor(
@@ -81,7 +87,8 @@ export class Api {
 
   /**
    * Sends a request and returns the response, even if its status is an error. Retries after a 429. Also retries
-   * after a 5xx, except for a POST, which may have created its resource.
+   * after a 5xx, except for a POST, which may have created its resource. And retries if the API does not know a
+   * resource yet that this client has just created.
    * @param path - The part of the URL after `/v2/`.
    * @throws CommandFailed if the API does not respond.
    */
@@ -89,7 +96,9 @@ export class Api {
     for (const backoff of BACKOFF_SECONDS.slice(0, this.limits?.retries)) {
       const response = await this.send(method, path, body);
       const { status, retryAfter: seconds = backoff } = response;
-      const mayRetry = status === 429 || (status >= 500 && method !== "POST");
+      const isTooEarly =
+        namesUnknownResource(status, String(response.body.message)) && this.namesNewResource(path, body);
+      const mayRetry = status === 429 || (status >= 500 && method !== "POST") || isTooEarly;
       if (!mayRetry || seconds > MAX_PAUSE_SECONDS || seconds * 1000 >= this.remainingMs()) return response;
       process.stderr.write(
         `DigitalOcean responded with ${status} to ${method} ${path}; retrying in ${seconds} s\n`,
@@ -97,6 +106,12 @@ export class Api {
       await sleep(seconds * 1000);
     }
     return this.send(method, path, body);
+  }
+
+  private namesNewResource(path: string, body?: object): boolean {
+    return `${path} ${JSON.stringify(body)}`
+      .split(/[^\w-]+/)
+      .some(word => performance.now() - (this.creations.get(word) ?? -Infinity) < NEW_FOR_MS);
   }
 
   private remainingMs(): number {
@@ -175,7 +190,10 @@ export class Api {
 
   /** Creates a resource. @returns the field `key` of the response. @throws CommandFailed on an error response. */
   public async make<T>(path: string, body: object, key: string): Promise<T> {
-    return this.unwrapChange(await this.request("POST", path, body), `create ${path}`, key) as T;
+    const resource = this.unwrapChange(await this.request("POST", path, body), `create ${path}`, key);
+    const { id } = (resource ?? {}) as { id?: string | number };
+    if (id !== undefined) this.creations.set(String(id), performance.now());
+    return resource as T;
   }
 
   /** Replaces a resource's settings. @returns the field `key` of the response. @throws CommandFailed on an error response. */

@@ -2,6 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { warnOfAddress } from "../guards/console-changes";
+import { requireJoinable } from "../guards/lost-droplets";
 import { requireRunning } from "../guards/lost-managers";
 import { refuseUncheckedDataLoss } from "../guards/lost-volumes";
 import { stacksOn } from "../last-state/stacks";
@@ -83,12 +84,11 @@ export function swarmNodes(
 ): SwarmNode[] {
   // The user raises `generation` to recover a broken swarm, which needs a running first manager.
   const { generation } = settings.swarm;
-  const first =
-    generation > 0
-      ? requireRunning(firstManager, generation, Promise.all([gates.found, lastSwarm(name)]))
-      : firstManager;
+  const facts = Promise.all([gates.found, lastSwarm(name)]);
+  const first = generation > 0 ? requireRunning(firstManager, generation, facts) : firstManager;
 
-  return [first, ...[managers, ...workers].flatMap(({ nodes }) => nodes).slice(1)];
+  const others = [managers, ...workers].flatMap(({ nodes }) => nodes).slice(1);
+  return [first, ...others].map(node => requireJoinable(node, facts));
 }
 
 /** Returns what a cluster passes to its `Swarm` besides the public arguments of `Swarm`. */

@@ -14,6 +14,7 @@ import { lastSwarm } from "../last-state/swarm";
 import type { MissingVolume } from "../nodes/missing-volumes";
 import { surroundings } from "../surroundings/surroundings";
 import { refuseRenamedPrefix } from "../swarm/backup/prefix";
+import { refuseCombinedEdits } from "./combined-edits";
 import { missingVolumes, warnOfDroplets } from "./console-changes";
 import { refuseUnguardedRemovals } from "./deletion-protection";
 import { refuseToCutEncryptedNetworks } from "./encrypted-networks";
@@ -24,7 +25,9 @@ import { checkManagers } from "./lost-managers";
 import { type CheckedVolumes, checkVolumes } from "./lost-volumes";
 import { checkNewDroplets } from "./new-droplets";
 import { noteNewToken } from "./new-token";
+import { refuseLostNames } from "./renamed-pools";
 import { refuseNewerState } from "./state-format";
+import { warnOfUnknownDroplets } from "./unknown-droplets";
 import type { Wanted } from "./wanted";
 
 /** The data that the preflight checks collected. It is available only if all checks passed. */
@@ -61,6 +64,8 @@ export async function runPreflightChecks(
   await refuseUnguardedRemovals(name, wanted);
   await refuseToDropImages(name, wanted);
   checkManagers(wanted, existingCluster, swarm);
+  refuseLostNames(wanted, existingCluster);
+  await refuseCombinedEdits(wanted, existingCluster, swarm);
   await refuseToCutEncryptedNetworks(wanted, swarm);
 
   const missing = await missingVolumes(wanted, existingCluster);
@@ -72,6 +77,7 @@ export async function runPreflightChecks(
   // Before a new cluster gets droplets, wait for the checks of its Docker stacks.
   if (last.droplets.size === 0) await Promise.all(stackChecks());
   warnOfDroplets(existingCluster);
+  await warnOfUnknownDroplets(wanted, existingCluster);
   if (last.isKnown && last.droplets.size === 0)
     for (const { what, todo = "" } of checkSameName(name, droplets ?? [], last.tag))
       void log.warn(`${what}. ${todo}`);

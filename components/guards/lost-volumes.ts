@@ -6,7 +6,7 @@ import type { ExistingCluster } from "../account/existing-cluster";
 import { UserError } from "../common/errors";
 import { known } from "../common/run";
 import type { VolumeOutputs } from "../last-state/cluster";
-import { unreadableStateError } from "../last-state/read";
+import { exportedResources, unreadableStateError } from "../last-state/read";
 import type { MissingVolume } from "../nodes/missing-volumes";
 import type { WantedNode } from "../nodes/node";
 import { namesInDeleteData, volumeNames } from "../nodes/volumes";
@@ -39,11 +39,42 @@ export async function checkVolumes(
   const { cluster, last } = existingCluster;
   const { deleteData = [] } = wanted.args;
   const existingIds = await Promise.all(wanted.existingVolumes.map(known));
+  const keptNames = await namesOfKeptVolumes(wanted, existingCluster, missing);
 
-  // Check each configured volume, and collect its name in the state.
-  const keptNames = new Set<string | undefined>();
+  const allVolumes = [...last.volumes].map(async ([name, volume]) => {
+    const names = namesInDeleteData(cluster, name, volume);
+    const consents = deleteData.filter(entry => names.includes(entry));
+    return (await mayBeDeleted(volume)) ? { name, id: volume.id ?? "", short: names[0], consents } : [];
+  });
+  const managedVolumes = (await Promise.all(allVolumes)).flat();
 
-  for (const node of wanted.nodes)
+  // Each volume that Pulumi could delete needs one of three proofs: it is kept, it is released, or the user has consented.
+  const dropped = managedVolumes.filter(({ name }) => !keptNames.has(name));
+  const lost = dropped.filter(({ id, consents }) => !existingIds.includes(id) && consents.length === 0);
+  // In a preview, the ID in `existing` may still be unknown. It could refer to a volume that seems to be lost, so the
+  // preview does not fail. The real update repeats the check with the known ID.
+  const hasUnknownIds = pulumi.runtime.isDryRun() && existingIds.includes(undefined);
+  if (lost.length > 0 && !hasUnknownIds) throwVolumeLossError(lost.map(({ short }) => short));
+
+  return {
+    unmatched: deleteData.filter(name => !managedVolumes.some(({ consents }) => consents.includes(name))),
+    released: dropped.filter(({ id }) => existingIds.includes(id)).map(({ name, id }) => ({ name, id })),
+  };
+}
+
+/**
+ * Returns the names in the state of the volumes that the arguments keep.
+ * @throws UserError if such a volume would be replaced, or is attached to another node.
+ */
+async function namesOfKeptVolumes(
+  { nodes }: Wanted,
+  existingCluster: ExistingCluster,
+  missing: readonly MissingVolume[],
+): Promise<Set<string>> {
+  const { cluster, last } = existingCluster;
+  const keptNames = new Set<string>();
+
+  for (const node of nodes)
     for (const [key, volume] of Object.entries(node.volumes ?? {})) {
       refuseIfAttachedElsewhere(node, key, await known(volume.existing), existingCluster);
       // Find the volume in the state as Pulumi does: by its current name first, then by its former names (aliases).
@@ -51,44 +82,15 @@ export async function checkVolumes(
       // case.
       const names = volumeNames(cluster, node, key).slice(0, volume.existing === undefined ? undefined : 1);
       const name = names.find(candidate => last.volumes.has(candidate));
-      keptNames.add(name);
-      // Setting `snapshot` is normally refused, because it would replace a volume. But it is also how the user restores one
-      // node's deleted volume, and it can only be set for the whole pool. In that case the volumes of the pool's other nodes
-      // are not replaced, so skip the check.
-      const isRestored = missing.some(
+      if (name === undefined) continue;
+
+      const deleted = missing.filter(
         gone => gone.isDeleted && gone.node.pool === node.pool && gone.key === key,
       );
-      if (!isRestored) await refuseReplacement(node, key, last.volumes.get(name ?? ""));
+      await refuseReplacement(node, key, last.volumes.get(name) ?? {}, deleted);
+      keptNames.add(name);
     }
-
-  // Find the volumes that the cluster created, and that the arguments neither keep nor allow to be deleted.
-  const managedVolumes = [...last.volumes]
-    .filter(([, volume]) => wasCreatedByCluster(volume))
-    .map(([name, volume]) => {
-      const names = namesInDeleteData(cluster, name, volume);
-      return {
-        name,
-        id: volume.id ?? "",
-        short: names[0],
-        deleteDataEntries: deleteData.filter(entry => names.includes(entry)),
-      };
-    });
-
-  const dropped = managedVolumes.filter(({ name }) => !keptNames.has(name));
-  const lost = dropped.filter(
-    ({ id, deleteDataEntries }) => !existingIds.includes(id) && deleteDataEntries.length === 0,
-  );
-  // In a preview, the ID in `existing` may still be unknown. It could refer to a volume that seems to be lost, so the
-  // preview does not fail. The real update repeats the check with the known ID.
-  const hasUnknownIds = pulumi.runtime.isDryRun() && existingIds.includes(undefined);
-  if (lost.length > 0 && !hasUnknownIds) throwVolumeLossError(lost.map(({ short }) => short));
-
-  return {
-    unmatched: deleteData.filter(
-      name => !managedVolumes.some(({ deleteDataEntries }) => deleteDataEntries.includes(name)),
-    ),
-    released: dropped.filter(({ id }) => existingIds.includes(id)).map(({ name, id }) => ({ name, id })),
-  };
+  return keptNames;
 }
 
 /**
@@ -128,10 +130,17 @@ export function releaseVolumes(checked: Promise<CheckedVolumes>, pool: pulumi.Re
   });
 }
 
-/** Returns whether the cluster created the volume, and would therefore delete it when it is removed from the arguments. */
-function wasCreatedByCluster({ initialFilesystemType, snapshotId }: Partial<VolumeOutputs>): boolean {
-  // The cluster creates each volume either with a new file system or from a snapshot.
-  return [initialFilesystemType, snapshotId].some(Boolean);
+/** Returns whether Pulumi would delete a volume that is removed from the arguments, rather than only forget it. */
+async function mayBeDeleted({
+  id,
+  initialFilesystemType,
+  snapshotId,
+}: Partial<VolumeOutputs>): Promise<boolean> {
+  // The cluster creates each volume either with a new file system or from a snapshot. An imported volume has neither.
+  if ([initialFilesystemType, snapshotId].some(Boolean)) return true;
+  return (await exportedResources()).some(
+    resource => resource.id === id && resource.urn.includes(":NodePool$") && !resource.external,
+  );
 }
 
 /**
@@ -140,20 +149,22 @@ function wasCreatedByCluster({ initialFilesystemType, snapshotId }: Partial<Volu
  *
  * @param key - The volume's name in the node's `volumes`.
  * @param savedVolume - The volume in the last Pulumi state.
+ * @param deleted - The pool's volumes of this name that were deleted outside of Pulumi.
  */
 async function refuseReplacement(
   node: WantedNode,
   key: string,
-  savedVolume?: Partial<VolumeOutputs>,
+  savedVolume: Partial<VolumeOutputs>,
+  deleted: readonly MissingVolume[],
 ): Promise<void> {
-  if (!savedVolume) return;
+  if (deleted.some(({ id }) => id === savedVolume.id)) return;
 
   const { snapshot, existing } = node.volumes?.[key] ?? {};
-  const hasOtherSnapshot = ((await known(snapshot)) ?? savedVolume.snapshotId) !== savedVolume.snapshotId;
-  if (
-    hasOtherSnapshot ||
-    (wasCreatedByCluster(savedVolume) && ((await known(existing)) ?? savedVolume.id) !== savedVolume.id)
-  )
+  // `snapshot` also restores one node's deleted volume, and can be set only for the whole pool. The other nodes ignore it.
+  const hasOtherSnapshot =
+    deleted.length === 0 && ((await known(snapshot)) ?? savedVolume.snapshotId) !== savedVolume.snapshotId;
+  const hasOtherId = ((await known(existing)) ?? savedVolume.id) !== savedVolume.id;
+  if (hasOtherSnapshot || (hasOtherId && (await mayBeDeleted(savedVolume))))
     throw new UserError(
       `workers.${node.pool}.volumes.${key}.${hasOtherSnapshot ? "snapshot" : "existing"} would replace a volume that exists, and its data would be lost. Add a volume with another name instead: see docs/backups.md`,
     );
@@ -181,7 +192,7 @@ function throwVolumeLossError(names: readonly string[]): never {
   throw new UserError(
     [
       `this edit would delete ${names.length === 1 ? "a block volume with its" : "block volumes with their"} data, so nothing is deleted: ${names.join(", ")}`,
-      "  - If you renamed a pool or a volume, set `formerName` to the old name to keep the data.",
+      "  - If you renamed a pool or a volume, or have reverted a rename, set `formerName` to the name in this list to keep the data.",
       "  - If you lowered `count`, list the number of the node to remove in `skip`, or revert the edit.",
       `  - If the data may be deleted, allow that with: \`deleteData: [${names.map(name => `"${name}"`).join(", ")}]\``,
     ].join("\n"),

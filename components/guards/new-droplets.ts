@@ -11,7 +11,7 @@ import type { ExistingCluster } from "../account/existing-cluster";
 import { UserError } from "../common/errors";
 import { known } from "../common/run";
 import { defaultImageOf } from "../nodes/default-image";
-import { lookUpNode, REPLACED_DROPLETS, type WantedNode } from "../nodes/node";
+import { isReplacementRequested, lookUpNode, type WantedNode } from "../nodes/node";
 import { volumeNames } from "../nodes/volumes";
 import type { Wanted } from "./wanted";
 
@@ -69,11 +69,8 @@ async function dropletToCreate(
 ): Promise<NewDroplet[]> {
   const { cluster, last } = found;
   const savedDroplet = lookUpNode(last.droplets, cluster, node);
-  // The `replace` command lists the IDs of the droplets to replace in this environment variable.
-  const isReplacementRequested = process.env[REPLACED_DROPLETS]?.split(" ").includes(
-    savedDroplet?.id ?? "none",
-  );
-  if (savedDroplet && !isReplacementRequested && !node.volumes) return [];
+  const isReplaced = isReplacementRequested(savedDroplet?.id);
+  if (savedDroplet && !isReplaced && !node.volumes) return [];
 
   const nodes = wanted.nodes.filter(other => other.pool === node.pool);
   const pool = { name: node.pool, formerName: node.formerPool, nodes };
@@ -84,7 +81,7 @@ async function dropletToCreate(
   const { revision = "" } = lookUpNode(last.savedNodes, cluster, node) ?? {};
   const keepsDroplet =
     savedDroplet &&
-    !isReplacementRequested &&
+    !isReplaced &&
     revision === node.revision &&
     size === savedDroplet.size &&
     image === savedDroplet.image;

@@ -65,6 +65,8 @@ export interface LastCluster {
   readonly savedNodes: ReadonlyMap<string, SavedNode>;
   /** The pools of all clusters of the stack. */
   readonly pools: ReadonlyMap<string, Partial<PoolOutputs>>;
+  /** The SSH keys that the clusters of the stack have generated: the login keys, and the pools' host keys. */
+  readonly keys: ReadonlyMap<string, Partial<KeyOutputs>>;
   /** The VPC that the cluster created, if any. */
   readonly managedVpc?: { readonly id?: string; readonly ipRange?: string };
   /** The ID of the VPC that the `vpc` argument selected or created. */
@@ -84,6 +86,12 @@ interface PoolOutputs {
   readonly hostKey: string;
   /** The image of the nodes that have no `image`. LEGACY: absent up to 0.12.0. */
   readonly defaultImage: string;
+}
+
+interface KeyOutputs {
+  readonly publicKeyOpenssh: string;
+  /** Secret. */
+  readonly privateKeyOpenssh: string;
 }
 
 interface NodeOutputs {
@@ -152,6 +160,7 @@ export function clusterIn(state: LastState, name: string): LastCluster {
     volumes,
     savedNodes: savedNodesOf(state, droplets, volumes),
     pools: state.byName("NodePool"),
+    keys: state.byName("PrivateKey"),
     managedVpc: state.byName<{ id: string; ipRange: string }>("Vpc").get(name),
     configuredVpc: network?.vpc?.id,
     control: {

@@ -15,6 +15,8 @@ export interface CommandOutputs {
     readonly port?: number;
     readonly user?: string;
     readonly hostKey?: string;
+    /** Secret. */
+    readonly privateKey?: string;
   };
   readonly remotePath: string;
 }

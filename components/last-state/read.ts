@@ -74,14 +74,26 @@ export const pendingCommands = oncePerRun(async (): Promise<readonly LastResourc
 });
 
 /**
+ * Returns all resources as the export has them, including those that are pending deletion. An inline program cannot export
+ * its state, and gets an empty list.
+ */
+export async function exportedResources(): Promise<readonly Exported[]> {
+  if (!isStartedByCli()) return [];
+  // `pendingCommands` reports why the export fails.
+  return (await encryptedState().catch((): ExportedState => ({}))).resources ?? [];
+}
+
+/** Returns whether any resource has this ID, even one that was replaced, and is not deleted yet. */
+export async function isInState(id: string): Promise<boolean> {
+  return (await lastState()).hasId(id) || (await exportedResources()).some(resource => resource.id === id);
+}
+
+/**
  * Returns the inputs that a resource had in the last update, with their secrets encrypted. The engine's function has
  * only outputs, so the inputs are read from an export. Returns `undefined` if the state cannot be exported.
  */
 export async function lastInputs(type: string, id: string): Promise<Exported["inputs"]> {
-  if (!isStartedByCli()) return undefined;
-  // `pendingCommands` reports why the export fails.
-  const { resources } = await encryptedState().catch((): ExportedState => ({}));
-  return resources?.find(resource => resource.type === type && resource.id === id)?.inputs;
+  return (await exportedResources()).find(resource => resource.type === type && resource.id === id)?.inputs;
 }
 
 /**
@@ -98,9 +110,7 @@ export const retainedUrns = (state: LastState): Promise<string[]> =>
   exportedUrns(state, ({ retainOnDelete }) => retainOnDelete === true);
 
 async function exportedUrns(state: LastState, isWanted: (resource: Exported) => boolean): Promise<string[]> {
-  if (!isStartedByCli()) return [];
-  // `pendingCommands` reports why the export fails.
-  const { resources = [] } = await encryptedState().catch((): ExportedState => ({}));
+  const resources = await exportedResources();
   return state.renameAlike(new LastState(byUrn(resources.filter(isWanted)))).urns;
 }
 

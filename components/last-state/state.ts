@@ -7,6 +7,8 @@ export type OutputsByUrn = Readonly<Record<string, { readonly outputs?: object }
 export interface Exported {
   readonly urn: string;
   readonly delete?: boolean;
+  /** Whether Pulumi only reads the resource, and never deletes it. */
+  readonly external?: boolean;
   readonly protect?: boolean;
   readonly retainOnDelete?: boolean;
   readonly type?: string;

@@ -16,6 +16,8 @@ export interface LastNode {
     readonly identity?: string;
     /** The address at which SSH has reached the host. */
     readonly host?: string;
+    readonly hostKey?: string;
+    readonly isManager: boolean;
     readonly rejoinTrigger: string;
     readonly imageDays?: number;
     readonly hasTunnel?: boolean;
@@ -33,6 +35,8 @@ export interface LastLeave {
   readonly nodeId: string;
   /** Whether the Command removes the node without checking for data. */
   readonly isUnguarded: boolean;
+  /** The login with which the Command's deletion reaches the control endpoint. Its fields are absent if it is encrypted. */
+  readonly login: CommandOutputs["connection"];
 }
 
 type RotationNumbers = Readonly<
@@ -74,6 +78,8 @@ export class LastSwarm {
       join: joined && {
         ...joinTriggersOf(joined),
         host: joined.connection?.host,
+        hostKey: joined.connection?.hostKey,
+        isManager: values.role === "manager",
         imageDays: values.image_days as number | undefined,
         hasTunnel: values.tunnel_address !== undefined,
       },
@@ -160,6 +166,7 @@ export class LastSwarm {
           identity: leave.triggers?.[0] ?? "",
           nodeId: leave.triggers?.[1] ?? "",
           isUnguarded: isUnguarded(leave),
+          login: leave.connection ?? {},
         },
       ];
     });

@@ -5,11 +5,11 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import type * as pulumi from "@pulumi/pulumi";
 
+import { assignmentRetries } from "../account/retries";
 import { providerOf } from "../common/engine-resources";
 import { lateOptions } from "../common/late-options";
 import { known } from "../common/run";
 import { mayBeUnrecorded } from "../last-state/assignments";
-import { assignmentRetries } from "./assignment-retries";
 
 export interface IpAssignment {
   readonly resource: digitalocean.ReservedIpAssignment;

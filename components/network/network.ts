@@ -1,6 +1,7 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
+import { newResourceRetries } from "../account/retries";
 import type { ExistingCluster } from "../account/existing-cluster";
 import { map } from "../common/reader";
 import { known } from "../common/run";
@@ -93,7 +94,7 @@ export class Network extends pulumi.ComponentResource {
         ),
       },
       // A rule with an Output is resolved as a whole, so its tags carry no dependency.
-      { ...child, dependsOn: userTags.all },
+      { ...child, ...newResourceRetries(), dependsOn: userTags.all },
     );
 
     this.registerOutputs({

@@ -1,9 +1,11 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
+import { newResourceRetries } from "../account/retries";
 import * as tls from "@pulumi/tls";
 
 import type { ExistingCluster } from "../account/existing-cluster";
 import { UserError } from "../common/errors";
+import { known } from "../common/run";
 import { ifCreated } from "../common/skipped";
 import { SLOW_DELETES } from "../common/slow-deletes";
 import type { SavedNode } from "../last-state/cluster";
@@ -94,13 +96,14 @@ export class NodePool extends pulumi.ComponentResource {
     // state.
     const aliasesFor = (suffix: string) =>
       formerPool ? [{ name: `${args.cluster}-${formerPool}-${suffix}` }] : [];
-    const child = { parent: this };
 
     const key = new tls.PrivateKey(
       `${name}-host-key`,
       { algorithm: "ED25519" },
-      { ...child, aliases: aliasesFor("host-key") },
+      { parent: this, aliases: aliasesFor("host-key") },
     );
+    // The key is renamed first, because guards/renamed-pools.ts recognizes an unfinished rename by the key.
+    const child = { parent: this, ...(formerPool && { dependsOn: known(key.urn).then<never[]>(() => []) }) };
 
     const dockerVolumes = Object.keys(poolVolumes ?? {}).find(volume => poolVolumes?.[volume]?.docker);
     this.hostKey = ifCreated(key, key.publicKeyOpenssh);
@@ -161,7 +164,7 @@ export class NodePool extends pulumi.ComponentResource {
       const { region, found, firewall } = args;
       const address = node.hasReservedIp
         ? reserveAddress(`${name}-${node.index}`, { region, found, sibling: firewall }, droplet, {
-            parent: this,
+            ...child,
             aliases: aliasesFor(String(node.index)),
           })
         : undefined;
@@ -256,6 +259,7 @@ export class NodePool extends pulumi.ComponentResource {
         ignoreChanges: IGNORED_PROPERTIES,
         transformations,
         customTimeouts: SLOW_DELETES,
+        ...newResourceRetries(),
         // Replace the droplet when `revision` changes. Only nodes with volumes need this trigger: the other nodes have
         // the revision in their resource name, so Pulumi replaces them anyway.
         replacementTrigger: node.revision,

@@ -9,6 +9,9 @@ import type { DROPLET } from "./table";
  */
 export const REPLACED_DROPLETS = "DIGITALOCEAN_SWARM_REPLACES";
 
+export const isReplacementRequested = (dropletId = "none"): boolean =>
+  process.env[REPLACED_DROPLETS]?.split(" ").includes(dropletId) ?? false;
+
 /** Role of a node in the swarm. */
 export type Role = "manager" | "worker";
 

@@ -1,6 +1,7 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
+import { newResourceRetries } from "../account/retries";
 import type { NodePool } from "./node-pool";
 
 /**
@@ -21,6 +22,6 @@ export function assignToProject(
   new digitalocean.ProjectResources(
     name,
     { project, resources },
-    { ...opts, protect: false, retainOnDelete: true },
+    { ...opts, ...newResourceRetries(), protect: false, retainOnDelete: true },
   );
 }

@@ -24,12 +24,16 @@ export function reserveAddress(
   name: string,
   { region, ...owner }: IpOwner & { readonly region: pulumi.Input<string> },
   droplet: digitalocean.Droplet,
-  { parent, aliases }: { readonly parent: pulumi.Resource; readonly aliases: pulumi.Alias[] },
+  { parent, aliases, dependsOn }: pulumi.CustomResourceOptions & { readonly parent: pulumi.Resource },
 ): ReservedAddress {
   const reservedIp = new digitalocean.ReservedIp(
     name,
     { region },
-    { ...reservedIpOptions(name, owner, parent), aliases, ignoreChanges: ["dropletId", "region"] },
+    pulumi.mergeOptions(reservedIpOptions(name, owner, parent), {
+      aliases,
+      dependsOn,
+      ignoreChanges: ["dropletId", "region"],
+    }),
   );
   return {
     ip: reservedIp.ipAddress,

@@ -89,6 +89,14 @@ export function privateKeyError(text: string, path: string): string | undefined 
   return typeof key === "string" ? key : undefined;
 }
 
+/** Returns whether two texts have the same private key, perhaps in different formats. */
+export function isSameKey(text: string, otherText: string): boolean {
+  if (text === otherText) return true;
+  const key = privateKeyOrError(text);
+  const otherKey = privateKeyOrError(otherText);
+  return typeof key !== "string" && typeof otherKey !== "string" && isPair(key, otherKey.toPublic());
+}
+
 /** Returns why a public key cannot be used; `undefined` if it can be used. */
 export function publicKeyError(text: string): string | undefined {
   const key = publicKeyOrError(text);

@@ -23,6 +23,7 @@ import { saveSettings, SwarmContext } from "./commands/context";
 import { DockerApi, type DockerApiOutput } from "./docker-api/docker-api";
 import { retireRotations } from "./legacy";
 import { type Initialised, initSwarm } from "./membership/bootstrap";
+import { type ControlEndpoint, pointToFirstManager } from "./membership/control-endpoint";
 import { readUnlockKey, rotateAndReadTokens, storedTokens } from "./membership/credentials";
 import { permitDeletion, saveDataLabels } from "./membership/data";
 import { type Joined, joinNodes } from "./membership/join";
@@ -87,7 +88,7 @@ export class Swarm extends pulumi.ComponentResource {
   /** Not for users: the object with which this package creates the Commands that run on the swarm's hosts. */
   public readonly context: SwarmContext;
   /**
-   * The first manager's host. Resolves once that host has joined the swarm, after which you can point the control endpoint
+   * The first manager's host. Resolves once that host is a manager of the swarm, after which you can point the control endpoint
    * to it.
    */
   public readonly firstManager: pulumi.Output<HostFacts>;
@@ -179,7 +180,7 @@ export class Swarm extends pulumi.ComponentResource {
 }
 
 /** A swarm whose nodes have joined, and have their roles, labels and availability. */
-interface FormedSwarm extends Joined {
+interface FormedSwarm extends Joined, ControlEndpoint {
   readonly clusterId: pulumi.Output<string>;
   readonly initialised: Initialised;
   readonly pools: readonly SettledPool[];
@@ -209,7 +210,10 @@ function formSwarm(context: SwarmContext, api: DockerApi, { software }: UpdatePl
   // gives a node's spec the role "manager", and `update_node` in shared/swarm.py sends that spec to the engine.
   const pools = assignRoles(context, clusterId, joined);
 
-  return { ...joined, clusterId, initialised, pools };
+  // `assignRoles` lists the managers first, and a swarm has a manager.
+  const [managers] = pools as [SettledPool];
+  const endpoint = pointToFirstManager(context, joined, initialised.bootstrapped, managers.reconciled);
+  return { ...joined, ...endpoint, clusterId, initialised, pools };
 }
 
 /**

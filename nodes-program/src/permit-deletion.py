@@ -8,6 +8,7 @@ import json
 
 from data.former import guard_earlier_versions
 from model.labels import DELETE_LABEL, PROTECTED_LABEL
+from shared.earlier_runs import replace_earlier_runs
 from shared.progress import run_step
 from shared.settings import label_swarm
 from shared.swarm import require_manager_of
@@ -21,6 +22,7 @@ def main(node: str, cluster: str, names: list[str], is_protected: bool) -> None:
     cluster: the ID of the swarm that this node must manage.
     names: the data that the user allows to be deleted.
     """
+    replace_earlier_runs(node, "permit-deletion")
     require_manager_of(node, cluster)
     label_swarm(
         node,

@@ -16,9 +16,11 @@ import json
 
 from client.inspect import inspect_nodes, inspect_quorum
 from data.pins import announce_drains, require_pins
+from drain.leaving_label import call_off_removals
 from drain.prepare import prepare_drain
 from model.quorum import REMOVE_VOTER
 from shared.addresses import require_own_addresses
+from shared.earlier_runs import replace_earlier_runs
 from shared.engine import Json
 from shared.leftovers import remove_dead, remove_nameless
 from shared.listing import reachability
@@ -46,7 +48,9 @@ def main(
     generation: int = 0,
 ) -> None:
     pool = Pool(node, role, reconcile, roster)
+    replace_earlier_runs(node, f"reconcile {role} {node}")
     swarm = require_manager_of(node, cluster)
+    call_off_removals(node, pool.nodes)
     if role == "manager":
         refuse_other_ports(node, swarm, listen_port, data_path_port)
     pool.wait_until_ready(ready_seconds, cluster)

@@ -11,6 +11,8 @@ gone: the IDs of nodes whose droplets no longer exist.
 former: for the ID of each node that Pulumi is about to remove, the name of the droplet that is deleted with
 it. The name is empty if the droplet is gone, or has joined again.
 unguarded: the IDs of nodes that are about to be removed by a script that has no check for data.
+unrecorded: the names of the droplets that Pulumi is about to delete without running leave.py, because an
+interrupted update has not recorded whether they have joined.
 unmatched: the names in deleteData that are not block volumes, droplets or a stack's data in the state.
 start_seconds: how long to wait for services whose data is available again.
 """
@@ -19,12 +21,19 @@ from collections.abc import Mapping, Sequence
 from functools import partial
 
 from client.inspect import inspect_swarm
-from data.former import guard_earlier_versions, record_former_members, refuse_unchecked
+from data.former import (
+    guard_earlier_versions,
+    record_former_members,
+    refuse_removed_members,
+    refuse_unchecked,
+)
 from data.inventory import Inventory
 from data.leaving import data_in_the_way
 from data.pins import pin_services, start_anew
 from data.reported import label_reported_data
 from data.verify import Verification
+from drain.departure import Departure
+from drain.leaving_label import call_off_removals
 from drain.tasks import is_up
 from images.sync import share_images
 from jobs.runs import job_of
@@ -36,11 +45,12 @@ from model.records import at_stake, missing_data
 from model.service import Service
 from model.spec import ServiceSpec
 from model.swarm import Node, titles
+from shared.earlier_runs import replace_earlier_runs
 from shared.engine import Json
 from shared.leftovers import take_out
 from shared.progress import WAIT_SECONDS, fail, run_step, say, wait_until
 from shared.settings import label_swarm
-from shared.swarm import require_manager_of
+from shared.swarm import find_node, require_manager_of
 
 BACKUPS_ADVICE = "To look for a backup to restore, run `digitalocean-swarm volumes backups`"
 # The nodes that have just turned out to lack their data, by the name of the volume or path.
@@ -58,16 +68,20 @@ def main(
     unguarded: list[str],
     unmatched: list[str],
     start_seconds: int,
+    unrecorded: Sequence[str] = (),
 ) -> None:
     """Records in node labels which node has each volume or path, and constrains services to those nodes.
     Fails if a node that is about to be removed still has data.
 
     The module's docstring describes the parameters.
     """
+    replace_earlier_runs(node, "record-data")
     require_manager_of(node, cluster)
+    call_off_removals(node, members)
     share_images(node)
 
     inventory = Inventory(node, inspect_swarm(node))
+    refuse_removed_members(node, [node_id for node_id in members if not inventory.swarm.node(node_id)])
     services = inventory.swarm.services.values()
     stopped = [service.name for service in services if service.spec.is_pinned and not service.is_running]
     # Mark the nodes that the Pulumi program no longer has.
@@ -111,6 +125,7 @@ def main(
             fail(swarm_node.name or swarm_node.hostname, f"stays in the swarm, as {reason}")
     for node_id in unguarded:
         refuse_unchecked(node, node_id, is_listed=inventory.swarm.node(node_id) is not None)
+    remove_unrecorded_nodes(inventory, unrecorded, members, start_seconds)
 
     warn_of_missing_data(inventory, losses)
     await_starts(inventory, stopped, start_seconds)
@@ -216,6 +231,19 @@ def remove_lost_nodes(inventory: Inventory, gone: list[str]) -> None:
                     f"warning: {name} is lost with the droplet of {lost_node.title}. {BACKUPS_ADVICE}",
                 )
             remove_from_swarm(inventory, lost_node, "whose droplet is gone")
+
+
+def remove_unrecorded_nodes(
+    inventory: Inventory, droplets: Sequence[str], members: list[str], drain_seconds: int
+) -> None:
+    """Checks and removes the nodes of droplets for which Pulumi does not run leave.py."""
+    for node in inventory.swarm.nodes:
+        if node.hostname in droplets and node.id not in members:
+            if seen := find_node(node.hostname, node.id):
+                Departure(node.hostname, seen, drain_seconds).run()
+            refuse_unchecked(node.hostname, node.id)
+            say(node.hostname, "left the swarm")
+            inventory.forget(node)
 
 
 def wait_until_down(inventory: Inventory, node: Node) -> bool:

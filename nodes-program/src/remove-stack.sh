@@ -11,10 +11,18 @@ fail() {
   exit 1
 }
 list() { docker "$@" --quiet --filter "$OF_STACK"; }
+# Each deployment locks the stack's folder, and writes this file. See deploy/apply/locks.py.
+last_deployment() { stat --format %y "swarm-stacks/$STACK/claims" 2>/dev/null || true; }
+# This script goes on when its `pulumi up` is interrupted, and a later update may deploy the stack again.
+require_still_wanted() {
+  [[ $(last_deployment) == "$LAST_DEPLOYMENT" ]] && { [[ ! -d swarm-stacks/$STACK ]] || flock --nonblock "swarm-stacks/$STACK" true; } ||
+    fail "the removal has stopped, because the stack is being deployed again. To remove the stack, run \`pulumi up\` again"
+}
 # remove_all KIND: removes the stack's objects of a kind. A network is in use until the last task on it has stopped.
 remove_all() {
   local left said=
   while left=$(list "$1" ls) || exit; [[ $left ]]; do
+    require_still_wanted
     [[ $SECONDS -lt $LIMIT && $said != *"in use by "@(service|the following)* ]] ||
       fail "a $1 of the stack could not be removed: $said. Remove that $1 from the services and containers that use it, then try again"
     said=$(xargs docker "$1" rm <<<"$left" 2>&1) || sleep 0.5
@@ -131,8 +139,10 @@ main() {
   # A deployment goes on when its `up` is interrupted.
   [[ ! -d swarm-stacks/$STACK ]] || flock --timeout "$LIMIT" "swarm-stacks/$STACK" true ||
     fail "another deployment of this stack has not ended; try again later"
+  LAST_DEPLOYMENT=$(last_deployment)
   [[ $VOLUMES == keep-volumes ]] || refuse_protected_volumes
   save_files
+  require_still_wanted
   list service ls --filter "label=digitalocean-swarm.owner=$OWNER" | xargs -r docker service rm
   others=$(list service ls)
   if [[ $others ]]; then
@@ -143,8 +153,11 @@ main() {
   docker config ls --quiet --filter "label=digitalocean-swarm.expected-stack=$STACK" | xargs -r docker config rm
   while docker stack ps "$STACK" &>/dev/null && ((SECONDS < LIMIT / 2)); do sleep 0.3; done
   for kind in secret config network; do remove_all $kind; done
+  require_still_wanted
   [[ $VOLUMES == keep-volumes ]] || remove_volumes
+  require_still_wanted
   [[ ! -e /etc/systemd/system/digitalocean-swarm-logs.service ]] || remove_logs
+  require_still_wanted
   # A deployment through sudo has left files of root, even if the user has joined the group docker since.
   rm -rf "swarm-stacks/$STACK" 2>/dev/null || sudo -n rm -rf "swarm-stacks/$STACK"
 }

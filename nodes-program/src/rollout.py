@@ -20,6 +20,7 @@ from drain.tasks import await_report, runs_nothing
 from drain.written_files import save_files_on
 from model.quorum import REMOVE_VOTER
 from model.swarm import Swarm
+from shared.earlier_runs import replace_earlier_runs
 from shared.engine import Json
 from shared.listing import is_ready, reachability
 from shared.ports import GOSSIP_PORT, answers
@@ -45,6 +46,7 @@ def main(
     pool: str = "",
     pool_daemons: Optional[Json] = None,
 ) -> None:
+    replace_earlier_runs(node, "rollout")
     if not wait_until(node, WAIT_SECONDS // 4, "this host to be a manager", look_at_swarm):
         # This very host may have been changed last.
         wait_until(node, ready_seconds, "this host to be a manager again", look_at_swarm)

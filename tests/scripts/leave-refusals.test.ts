@@ -4,6 +4,8 @@ import { FakeHost } from "./helpers/fake-host";
 const VARIABLES = { CLUSTER: "the-cluster", GENERATION: 0, NODE_ID: "gone", DRAIN_SECONDS: 15 };
 const MANAGER: NodeState = { Role: "manager", Reachability: "reachable" };
 const LEFT = { code: 0, stdout: "", stderr: "web-0: left the swarm\n" };
+/** Accepts the first change, which labels the node as leaving, and refuses the later changes. */
+const afterLabel = (reason: string) => (times: number) => (times > 1 ? refuse(reason) : undefined);
 
 describe("refusals", () => {
   const refused = async (host: FakeHost) => {
@@ -28,7 +30,7 @@ describe("refusals", () => {
 
   test("if the availability is refused, the error has the engine's message", async () => {
     const host = new FakeHost().manager().node("gone");
-    host.engine.when(/^POST/, () => refuse("some reason"));
+    host.engine.when(/^POST/, afterLabel("some reason"));
     expect(await refused(host)).toBe("web-0: error: could not be set to pause: some reason\n");
   });
 
@@ -36,13 +38,13 @@ describe("refusals", () => {
     const host = new FakeHost().manager().node("gone");
     host.engine.when(/^POST/, () => host.engine.node("gone").Version.Index++);
     expect(await refused(host)).toMatch(
-      /^web-0: waited 60 s for the managers to agree\nweb-0: error: could not be set to pause: .*out of sequence\n$/,
+      /^web-0: waited 60 s for the managers to agree\nweb-0: error: could not be labelled as leaving: .*out of sequence\n$/,
     );
   });
 
   test("a demotion that would cost quorum is given up, and the node stays", async () => {
     const host = new FakeHost().manager().node("gone", { ...MANAGER, Availability: "drain" });
-    host.engine.when(/^POST/, () => refuse("can't remove member: it would lose quorum"));
+    host.engine.when(/^POST/, afterLabel("can't remove member: it would lose quorum"));
     expect(await refused(host)).toMatch(
       /error: could not be demoted: .*it would lose quorum.* first bring back the unreachable managers/,
     );
@@ -52,11 +54,16 @@ describe("refusals", () => {
     const host = new FakeHost()
       .manager()
       .node("gone", { Role: "manager", State: "down", Availability: "drain" });
-    host.engine.when(/^POST \/nodes/, () =>
-      refuse("rpc error: code = NotFound desc = can't find manager in raft memberlist"),
+    host.engine.when(
+      /^POST \/nodes/,
+      afterLabel("rpc error: code = NotFound desc = can't find manager in raft memberlist"),
     );
     expect(await host.run("leave", VARIABLES)).toEqual(LEFT);
-    expect(host.engine.changes).toEqual(["locked update swarm Labels", "locked remove gone by force"]);
+    expect(host.engine.changes).toEqual([
+      "update gone Labels",
+      "locked update swarm Labels",
+      "locked remove gone by force",
+    ]);
   });
 
   test("a demoted node that stays a manager is not removed", async () => {
@@ -88,7 +95,10 @@ describe("refusals", () => {
   test("nothing is removed while another change holds the lock", async () => {
     const host = await new FakeHost().manager().node("gone").heldLock();
     expect(await refused(host)).toMatch(/another change of nodes or volumes has not finished/);
-    expect(host.engine.changes).toEqual(["locked update gone Availability=pause Labels"]);
+    expect(host.engine.changes).toEqual([
+      "locked update gone Labels",
+      "locked update gone Availability=pause",
+    ]);
   });
 
   test("if the removal is refused, the error has the engine's message", async () => {

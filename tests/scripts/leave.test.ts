@@ -6,8 +6,13 @@ import type { Fate } from "./helpers/fake-services";
 
 const VARIABLES = { CLUSTER: "the-cluster", GENERATION: 0, NODE_ID: "gone", DRAIN_SECONDS: 15 };
 const MANAGER: NodeState = { Role: "manager", Reachability: "reachable" };
-const DRAINED = ["update gone Availability=pause Labels", "locked update gone Availability=drain Labels"];
+const DRAINED = [
+  "update gone Labels",
+  "update gone Availability=pause",
+  "locked update gone Availability=drain Labels",
+];
 const LEFT = { code: 0, stdout: "", stderr: "web-0: left the swarm\n" };
+const UNCHECKED = { code: 1, stderr: expect.stringContaining("error: web-0 may have data") as string };
 const withoutFiles = ({ engine }: FakeHost) => engine.asks.answers.set("gone", () => ({}));
 
 describe("a node that leaves", () => {
@@ -33,7 +38,7 @@ describe("a node that leaves", () => {
       if (times === 3) host.engine.nodes.delete("off");
     });
     expect(await host.run("leave", VARIABLES)).toEqual(LEFT);
-    expect(host.engine.changes[0]).toBe("update gone Availability=pause Labels");
+    expect(host.engine.changes.slice(0, 2)).toEqual(DRAINED.slice(0, 2));
     expect(host.engine.count(/^GET \/nodes$/)).toBeGreaterThanOrEqual(3);
   });
 
@@ -184,12 +189,14 @@ describe("a node that leaves", () => {
   });
 
   test.each(["", "gone"])(
-    "is left alone if the node with its ID has another name, even on the control host: %j",
+    "needs consent, and is left alone, if the node with its ID has another name, even on the control host: %j",
     async control => {
       const labels = { "digitalocean-swarm.node": "db-3" };
       const host = new FakeHost()
         .manager("the-cluster", control || "control-node")
         .node("gone", { ...MANAGER, labels });
+      expect(await host.run("leave", VARIABLES)).toMatchObject(UNCHECKED);
+      host.engine.swarm.Spec.Labels = { "digitalocean-swarm.data.delete": '["web-0"]' };
       expect(await host.run("leave", VARIABLES)).toEqual({
         code: 0,
         stdout: "",
@@ -203,14 +210,16 @@ describe("a node that leaves", () => {
     },
   );
 
-  test.each([/^DELETE/, /^POST \/nodes\/gone/, /^GET \/tasks/])(
-    "may be removed by someone else at the request %s",
-    async asked => {
-      const host = new FakeHost().manager().node("gone", { Availability: "drain" });
-      host.engine.when(asked, () => host.engine.nodes.delete("gone"));
-      expect(await host.run("leave", VARIABLES)).toMatchObject({ code: 0 });
-    },
-  );
+  test.each([
+    [/^DELETE/, { code: 0 }],
+    [/^POST \/swarm/, { code: 0 }],
+    [/^POST \/nodes\/gone/, UNCHECKED],
+    [/^GET \/tasks/, UNCHECKED],
+  ])("counts as checked only if someone else removes it after the check: %s", async (asked, outcome) => {
+    const host = new FakeHost().manager().node("gone", { Availability: "drain" });
+    host.engine.when(asked, () => host.engine.nodes.delete("gone"));
+    expect(await host.run("leave", VARIABLES)).toMatchObject(outcome);
+  });
 
   test("is tried again after conflicts with other writers", async () => {
     const host = new FakeHost().manager().node("gone", MANAGER);
@@ -220,6 +229,6 @@ describe("a node that leaves", () => {
       times === 1 ? refuse("rpc error: code = Unknown desc = raft proposal dropped") : undefined,
     );
     expect(await host.run("leave", VARIABLES)).toEqual(LEFT);
-    expect(host.engine.count(/^POST|^DELETE/)).toBe(9);
+    expect(host.engine.count(/^POST|^DELETE/)).toBe(11);
   });
 });

@@ -123,7 +123,7 @@ test("deleteData is written to the swarm, and the leave.py of an earlier version
     .write("swarm-steps/0000001/leave.py", "old")
     .write("swarm-steps/0000001/data/former.py", "")
     .write("swarm-steps/0000002/leave.py", "new")
-    .write("swarm-steps/0000002/drain/leaving_files.py", "");
+    .write("swarm-steps/0000002/drain/departure.py", "");
   for (const NAMES of [["shop_rows"], []]) {
     const input = { CLUSTER: "the-cluster", NAMES, IS_PROTECTED: NAMES.length > 0 };
     expect(await host.run("permit-deletion", input)).toMatchObject({ code: 0 });

@@ -14,7 +14,7 @@ cd "$FAKE"
 [[ $* != *expected-stack* && $* != *label=digitalocean-swarm.removal* ]] || exit 0
 case "$1 $2" in
   "info --format") label=\${3##*.data.}; cat "\${label%%[^a-z]*}" 2>/dev/null; true ;;
-  "stack ps") exit 1 ;;
+  "stack ps") [[ ! -e redeploys ]] || : >swarm-stacks/shop/claims; exit 1 ;;
   *" ls") for one in $(ls "$1" 2>/dev/null); do [[ $* != *owner=* || $* == *owner=$(<"$1/$one")* ]] && echo "$one"; done; true ;;
   "service create") echo "job" >>changes; [[ ! -e no-busybox ]] ;;
   "service logs") cat listed 2>/dev/null || printf '%s\\n' shop_rows rows-1 shop_web-logs kept:rows-old kept:blog_web-logs ;;
@@ -137,6 +137,18 @@ test.each<[string, string, Record<string, string>, string[], RegExp]>([
   const { host, code, stderr } = await remove(volumes, { [SAVER]: "", ...files });
   expect([code, stderr]).toEqual([/error|could not/.test(said.source) ? 1 : 0, expect.stringMatching(said)]);
   expect(host.read("changes").trim().split("\n")).toEqual(changes);
+});
+
+test.each([
+  ["its files are saved", { [SAVER]: 'open("swarm-stacks/shop/claims", "w")' }, ""],
+  ["its tasks stop", { [SAVER]: "", redeploys: "" }, `${SERVICE}\n`],
+])("the removal stops if a later update deploys the stack while %s", async (when, files, changes) => {
+  const { host, code, stderr } = await remove(when.includes("saved") ? "keep" : "remove", {
+    changes: "",
+    ...files,
+  });
+  expect([code, stderr]).toEqual([1, expect.stringContaining("the stack is being deployed again")]);
+  expect(host.read("changes")).toBe(changes);
 });
 
 describe("files outside volumes", () => {

@@ -2,6 +2,7 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
+import { newResourceRetries } from "../../account/retries";
 import { replaceBalancerAdvice } from "../../common/advice";
 import { UserError } from "../../common/errors";
 import { ifCreated } from "../../common/skipped";
@@ -48,7 +49,7 @@ export function makeBalancer(
       },
       disableLetsEncryptDnsRecords: true,
     },
-    opts,
+    { ...opts, ...newResourceRetries() },
   );
 }
 

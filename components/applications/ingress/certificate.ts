@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import * as digitalocean from "@pulumi/digitalocean";
 import type * as pulumi from "@pulumi/pulumi";
 
+import { newResourceRetries } from "../../account/retries";
 import { isTokenExpired } from "../../account/account";
 import { reasonOf } from "../../common/errors";
 import { log } from "../../common/log";
@@ -42,7 +43,7 @@ export function makeCertificate(
       domains: zones.apply(() => [...names]),
     },
     // Create the replacement first: the provider cannot update a certificate, or delete one that the load balancer is using.
-    { parent, replaceOnChanges: ["*"], deleteBeforeReplace: false },
+    { parent, ...newResourceRetries(), replaceOnChanges: ["*"], deleteBeforeReplace: false },
   );
 }
 

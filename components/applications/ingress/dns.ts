@@ -2,6 +2,7 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
+import { newResourceRetries } from "../../account/retries";
 import { InvalidArgsError, raise, reasonOf, type ValidationError } from "../../common/errors";
 import { lateOptions } from "../../common/late-options";
 import { log } from "../../common/log";
@@ -134,7 +135,7 @@ export function makeRecords(
         value: address,
         ttl: TTL_SECONDS,
       },
-      { parent, dependsOn, ...adoption },
+      { parent, dependsOn, ...newResourceRetries(), ...adoption },
     );
   });
 }

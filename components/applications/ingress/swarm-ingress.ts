@@ -1,6 +1,7 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
+import { newResourceRetries } from "../../account/retries";
 import { readArguments, warnOfUnknownKeys } from "../../common/arguments";
 import { raise } from "../../common/errors";
 import { log } from "../../common/log";
@@ -200,7 +201,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
       return new digitalocean.Firewall(
         name,
         { tags: [site.tag], inboundRules: [rule] },
-        { parent: this, replaceOnChanges: ["tags", "tags[*]"] },
+        { parent: this, ...newResourceRetries(), replaceOnChanges: ["tags", "tags[*]"] },
       );
     }
 
@@ -209,7 +210,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
     return new digitalocean.Firewall(
       name,
       { dropletIds: [site.firstManagerId], inboundRules },
-      { parent: this, replaceOnChanges: ["dropletIds", "dropletIds[*]"] },
+      { parent: this, ...newResourceRetries(), replaceOnChanges: ["dropletIds", "dropletIds[*]"] },
     );
   }
 

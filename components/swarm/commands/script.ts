@@ -154,6 +154,7 @@ export interface Inputs {
     readonly GONE: readonly string[];
     readonly FORMER: Readonly<Record<string, string>>;
     readonly UNGUARDED: readonly string[];
+    readonly UNRECORDED?: readonly string[];
     readonly UNMATCHED: readonly string[];
     readonly START_SECONDS: number;
   };
@@ -166,6 +167,7 @@ export interface Inputs {
     readonly LEAVES_FIRST?: "true";
     /** What becomes of the host of a standalone `Swarm`. Omitted for the droplet of a cluster. */
     readonly OWN_HOST?: "kept" | "may-be-deleted";
+    readonly FORMER_NAME?: string;
   };
   readonly rollout: {
     readonly CLUSTER: string;

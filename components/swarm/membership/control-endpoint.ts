@@ -1,9 +1,79 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { legacyUrn } from "../../common/legacy-urns";
+import { known } from "../../common/run";
+import { wasSkipped } from "../../common/skipped";
 import { assignReservedIp } from "../../network/assignment";
 import type { HostFacts } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
+import type { Bootstrap } from "./bootstrap";
+import type { Joined, Member } from "./join";
+import { hasJoined } from "./joined-hosts";
+
+export interface ControlEndpoint {
+  /** The first manager's host. Resolves once that host is a manager of the swarm. */
+  readonly firstHost: pulumi.Output<HostFacts>;
+  /** The control endpoint. Resolves once it points to the first manager. */
+  readonly controlAddress: pulumi.Output<string>;
+}
+
+/**
+ * Points the control endpoint to the first manager.
+ *
+ * @param bootstrapped - The report of the swarm's initialisation, which names the host that ran it.
+ * @param managersReconciled - The Command that reconciles the managers. It fails unless the first manager is a manager.
+ */
+export function pointToFirstManager(
+  context: SwarmContext,
+  { first, isFirstReady }: Joined,
+  bootstrapped: pulumi.Output<Bootstrap>,
+  managersReconciled: pulumi.CustomResource,
+): ControlEndpoint {
+  const isManager = pulumi.output(stillIsManager(context, managersReconciled));
+  const firstHost = pulumi
+    .all([hostOnceJoined(context, first, bootstrapped), isManager])
+    .apply(([host]) => host);
+  const readyHost = pulumi.all([firstHost, isFirstReady]).apply(([host]) => host);
+  return { firstHost, controlAddress: assignToFirstManager(context, readyHost) };
+}
+
+/**
+ * Resolves once the first manager has shown that it is a manager, if its host is from an earlier update. An unfinished update
+ * may have demoted or removed that host. A new host needs no such wait, because it joins as a manager.
+ *
+ * The wait adds no dependency, and a preview does not wait, so that the preview knows that the control endpoint stays.
+ */
+async function stillIsManager(
+  context: SwarmContext,
+  managersReconciled: pulumi.CustomResource,
+): Promise<unknown> {
+  const { firstManager, args } = context;
+  const identity = await known(firstManager.identity);
+  const droplets = (await args.cluster?.found)?.last.droplets.values() ?? [];
+  const isFromEarlierUpdate =
+    [...droplets].some(({ id }) => id === identity) || (await hasJoined(context, firstManager));
+  return isFromEarlierUpdate && (await wasSkipped(managersReconciled)) ? pulumi.unknown : true;
+}
+
+/**
+ * Returns the first manager's name and addresses once its host has joined. The host that initialised the swarm
+ * is a member at once. A replacement host waits for its node ID, which resolves when the host has joined.
+ */
+function hostOnceJoined(
+  { last, settings: { generation } }: SwarmContext,
+  { node, id }: Member,
+  bootstrapped: pulumi.Output<Bootstrap>,
+): pulumi.Output<HostFacts> {
+  // A preview does not know the report of a swarm that is about to be initialised. Any manager may run a recovery.
+  const mustJoin = Promise.all([known(bootstrapped), known(node.host), last]).then(
+    ([report, host, { generations }]) => {
+      const isRecovery = generation > 0 && !generations.includes(generation);
+      return isRecovery || (report !== undefined && report.hostname !== host?.hostname);
+    },
+  );
+  const joined = pulumi.output(mustJoin).apply(waits => pulumi.output(waits ? id : ""));
+  return pulumi.all([node.host, bootstrapped, joined]).apply(([host]) => host);
+}
 
 /**
  * Assigns the reserved IP to the first manager. In an existing cluster, the IP moves only after the new first manager has
@@ -14,7 +84,7 @@ import type { SwarmContext } from "../commands/context";
  * @param joinedHost - The first manager's host. Resolves once that host has joined the swarm.
  * @returns The control endpoint. Resolves once the swarm is reachable there.
  */
-export function assignToFirstManager(
+function assignToFirstManager(
   { namePrefix, args, parent, isNew, firstManager }: SwarmContext,
   joinedHost: pulumi.Output<HostFacts>,
 ): pulumi.Output<string> {

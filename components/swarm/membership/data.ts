@@ -98,6 +98,7 @@ export function saveDataLabels(
       // last `pulumi up`. Emptying the list would change the Command's input, and make it run again needlessly.
       GONE: gone.length > 0 ? gone : last.goneNodes,
       FORMER: dropletsToDelete(former, leaving, existingCluster),
+      UNRECORDED: existingCluster ? dropletsWithoutLeave(existingCluster, last.leaves, identities) : [],
       // LEGACY: nodes whose removal script comes from an older version, and does not check for data loss.
       UNGUARDED: leaving.filter(node => node.isUnguarded).map(node => node.nodeId),
     };
@@ -114,6 +115,7 @@ export function saveDataLabels(
         .apply(async ([parameters, names]) => {
           const validNames = [
             ...Object.values(parameters.FORMER),
+            ...parameters.UNRECORDED,
             ...nodes.map(({ name }) => name),
             ...(await lastMounts()),
           ];
@@ -125,12 +127,12 @@ export function saveDataLabels(
           } satisfies Inputs["record-data"]);
         }),
       seconds: BOUNDS.LOCK_SECONDS + settings.timeouts.drain + 600,
-      triggers: values.apply(async ({ MEMBERS, ASKED, DISKS, GONE, FORMER }) => [
+      triggers: values.apply(async ({ MEMBERS, ASKED, DISKS, GONE, FORMER, UNRECORDED }) => [
         digest(JSON.stringify([MEMBERS, ASKED, DISKS, deleteData])),
         GONE.join(" "),
         // Like `GONE`, this trigger keeps its value once the nodes have been removed.
-        ...(Object.keys(FORMER).length > 0
-          ? [digest(JSON.stringify(FORMER))]
+        ...(Object.keys(FORMER).length + UNRECORDED.length > 0
+          ? [digest([JSON.stringify(FORMER), ...UNRECORDED].join(" "))]
           : ((await context.last).triggersOf(COMMAND_NAMES.placement)?.slice(2) ?? [])),
       ]),
     },
@@ -163,6 +165,23 @@ function dropletsToDelete(
     if (existingCluster && !existingCluster.isGone(identity))
       droplets[nodeId] = existingCluster.droplet(identity)?.name ?? name;
   return droplets;
+}
+
+/**
+ * Returns the names of the droplets that this update deletes, and that have no `leave` Command. Such a droplet is a member
+ * of the swarm if an update was interrupted during its join.
+ *
+ * @param identities - The IDs of the droplets that stay.
+ */
+function dropletsWithoutLeave(
+  existingCluster: ExistingCluster,
+  leaves: readonly LastLeave[],
+  identities: readonly string[],
+): string[] {
+  const accountedFor = new Set([...identities, ...leaves.map(({ identity }) => identity)]);
+  return [...existingCluster.last.droplets.values()].flatMap(({ id = "", name = "" }) =>
+    accountedFor.has(id) || existingCluster.isGone(id) ? [] : name,
+  );
 }
 
 /**

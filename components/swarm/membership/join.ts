@@ -1,8 +1,7 @@
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
-import { known } from "../../common/run";
-import type { HostFacts, SwarmNode } from "../../nodes/node";
+import type { SwarmNode } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
 import { relayWarnings, resultOf } from "../commands/result";
 import { input, type Inputs, type ServerFiles } from "../commands/script";
@@ -12,7 +11,6 @@ import { engineAddresses, tunnelAddress } from "./addresses";
 import { type Survey, workingManagers } from "./ask-managers";
 import type { Bootstrap, JoinTokens } from "./bootstrap";
 import { handOverCertificates } from "./certificates";
-import { assignToFirstManager } from "./control-endpoint";
 import { isFormerMember } from "./joined-hosts";
 import { repairFacts } from "./repair-facts";
 import { mayRepair, REPAIR_SECONDS } from "./repair-host";
@@ -30,10 +28,8 @@ export interface Member {
 export interface Joined {
   readonly members: readonly Member[];
   readonly first: Member;
-  /** The first manager's host. Resolves once that host has joined the swarm. */
-  readonly firstHost: pulumi.Output<HostFacts>;
-  /** The control endpoint. Resolves once it points to the first manager. */
-  readonly controlAddress: pulumi.Output<string>;
+  /** Resolves when the first manager may get visitors. */
+  readonly isFirstReady: Promise<void>;
 }
 
 /** Everything that a node needs to join the swarm, unless the managers report newer facts. */
@@ -56,7 +52,7 @@ interface JoinDetails {
 }
 
 /**
- * Joins all hosts to the swarm, and points the control endpoint to the first manager.
+ * Joins all hosts to the swarm.
  * @param tokens - The join tokens in Pulumi's state. Secret.
  */
 export function joinNodes(
@@ -76,14 +72,9 @@ export function joinNodes(
   const joinedFirst = joinOf(context.firstManager);
   const { id, isReady } = handOverCertificates(context, joinedFirst.id);
   const first = { ...joinedFirst, id };
-  const firstHost = hostOnceJoined(context, first, bootstrapped);
-  const controlAddress = assignToFirstManager(
-    context,
-    pulumi.all([firstHost, isReady]).apply(([host]) => host),
-  );
   const members = context.args.nodes.map(node => (node === first.node ? first : joinOf(node)));
 
-  return { members, first, firstHost, controlAddress };
+  return { members, first, isFirstReady: isReady };
 }
 
 /**
@@ -188,26 +179,4 @@ function admission(
       tokens: secret,
       peers: [...new Set([address, ...otherPeers.flat()])],
     }));
-}
-
-/**
- * Returns the first manager's name and addresses once its host is in the swarm. The host that initialised the swarm
- * is a member at once. A replacement host waits for its node ID, which resolves when the host has joined.
- *
- * @param bootstrapped - The report of the swarm's initialisation, which names the host that ran it.
- */
-function hostOnceJoined(
-  { last, settings: { generation } }: SwarmContext,
-  { node, id }: Member,
-  bootstrapped: pulumi.Output<Bootstrap>,
-): pulumi.Output<HostFacts> {
-  // A preview does not know the report of a swarm that is about to be initialised. Any manager may run a recovery.
-  const mustJoin = Promise.all([known(bootstrapped), known(node.host), last]).then(
-    ([report, host, { generations }]) => {
-      const isRecovery = generation > 0 && !generations.includes(generation);
-      return isRecovery || (report !== undefined && report.hostname !== host?.hostname);
-    },
-  );
-  const joined = pulumi.output(mustJoin).apply(waits => pulumi.output(waits ? id : ""));
-  return pulumi.all([node.host, bootstrapped, joined]).apply(([host]) => host);
 }

@@ -35,7 +35,7 @@ export async function loginsOf(context: SwarmContext, nodes: readonly SwarmNode[
 }
 
 /**
- * Returns the logins of the managers' hosts that may be in the swarm already.
+ * Returns the logins of all hosts that may be managers already, including those that the program no longer has.
  * @param hostname - The host that has initialised the swarm.
  */
 export async function hostsToAsk(context: SwarmContext, hostname: string): Promise<ManagerLogin[]> {
@@ -47,7 +47,24 @@ export async function hostsToAsk(context: SwarmContext, hostname: string): Promi
     context.managers.filter((_, index) => areMembers[index]),
   );
 
-  // While the first manager is being replaced, the control endpoint still leads to its predecessor.
-  const control = areMembers[0] ? undefined : (await context.last).controlLogin;
-  return control ? [...logins, { name: "the control endpoint", login: control }] : logins;
+  const departing = await departingManagers(context);
+  // The state lacks the address of a first manager that `--replace` has replaced, but the control endpoint leads there.
+  const control = areMembers[0] || departing.length > 0 ? undefined : (await context.last).controlLogin;
+  return [...logins, ...departing, ...(control ? [{ name: "the control endpoint", login: control }] : [])];
+}
+
+/** Returns the managers in the state whose hosts the program no longer has. After a revert, such a host may be the leader. */
+async function departingManagers(context: SwarmContext): Promise<ManagerLogin[]> {
+  const [last, existingCluster] = await Promise.all([context.last, context.args.cluster?.found]);
+  const staying = await Promise.all(context.managers.map(({ identity }) => known(identity)));
+
+  const logins = last.leaves.map(async ({ name, identity }) => {
+    const { join } = last.node(name);
+    const isDeparting = !staying.includes(identity) && !existingCluster?.isGone(identity);
+    if (!isDeparting || !join?.isManager || join.identity !== identity || !join.host) return [];
+
+    const login = await known(context.connectionAt(join.host, join.hostKey));
+    return login ? { name, login } : [];
+  });
+  return (await Promise.all(logins)).flat();
 }

@@ -39,6 +39,7 @@ export function leave(
           NODE_ID,
           DRAIN_SECONDS: timeouts.drain,
           ...(node.leavesFirst ? { LEAVES_FIRST: "true" } : {}),
+          ...(node.formerName ? { FORMER_NAME: node.formerName } : {}),
           ...(cluster ? {} : { OWN_HOST: "may-be-deleted" }),
         } satisfies Inputs["leave"]),
       ),

@@ -71,6 +71,20 @@ def record_former_members(
     update_former_members_label(who, changed)
 
 
+def refuse_removed_members(who: str, missing_ids: Collection[str]) -> None:
+    """Fails if an interrupted update has removed a node that the program keeps.
+    missing_ids: the IDs of the program's nodes that the swarm does not list."""
+    if not missing_ids:
+        return
+    entries = json.loads(labels_of(retry(who, look_at_swarm)["Spec"]).get(FORMER_LABEL, "{}"))
+    if removed := sorted(node_id for node_id in missing_ids if entries.get(node_id) == SAFE):
+        fail(
+            who,
+            f"an interrupted update has removed nodes that this update keeps: {', '.join(removed)}. Set"
+            " swarm.reconcile to another value, then run 'pulumi up' again",
+        )
+
+
 def droplet_that_may_have_data(
     labels: Mapping[str, str], node: str, node_id: str, is_listed: bool
 ) -> Optional[str]:
@@ -112,10 +126,10 @@ def guard_earlier_versions() -> None:
     data, with links to the current version. Pulumi may still run an older version, because it removes a node
     with the command line that an earlier `up` stored."""
     here = Path.cwd()
-    # Each version's folder is named with seven hexadecimal digits. The newest check is that of files.
+    # Each version's folder is named with seven hexadecimal digits. departure.py has the newest checks.
     for folder in here.parent.glob("[0-9a-f]" * 7):
         script = folder / "leave.py"
-        if folder == here or (folder / "drain" / "leaving_files.py").exists():
+        if folder == here or (folder / "drain" / "departure.py").exists():
             continue
         # Delete a scripts.tar that was never unpacked, because unpacking it later would overwrite the link.
         (folder / "scripts.tar").unlink(missing_ok=True)

@@ -1,5 +1,6 @@
 """Finds the files outside volumes that would be lost with a node that leaves the swarm."""
 
+import json
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
@@ -10,7 +11,7 @@ from files.archives import ARCHIVES
 from files.node_removal import files_of_node
 from files.scan import Scan, scans_of
 from files.scan_targets import all_scan_targets
-from model.swarm import Availability, Node
+from model.swarm import Node
 from nodes import NodeError
 from nodes.call import call_on_node
 from shared.progress import say
@@ -48,7 +49,8 @@ def files_in_the_way(who: str, node_id: str, leaves_first: bool, own_host: str) 
         found = call_on_node(node_id, partial(files_of_node, targets))
     except NodeError as error:
         # A drained node may have archives. If an interrupted removal has drained it, that has listed them.
-        is_drained_by_hand = node.availability is not Availability.ACTIVE and LEAVING_LABEL not in node.labels
+        before_removal = json.loads(node.labels.get(LEAVING_LABEL, "{}"))
+        is_drained_by_hand = before_removal.get("availability", node.availability.value) != "active"
         if targets or is_drained_by_hand:
             say(who, f"note: this node's files outside volumes were not checked: {error}")
         return ""

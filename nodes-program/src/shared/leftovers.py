@@ -10,6 +10,7 @@ from typing import Optional
 
 from data.former import record_safe_removal
 from data.inventory import take_inventory
+from drain.leaving_files import files_in_the_way
 from drain.tasks import is_up, runs_nothing
 from model.records import at_stake
 from shared.engine import Json
@@ -78,7 +79,8 @@ def remove_nameless(pool: Pool, others: list[Json]) -> None:
             if wait_until(hostname, WAIT_SECONDS, what, lambda: not is_up(node_id)):
                 take_out(hostname, node_id, "which a failed join had left")
         elif is_gone(pool.name, stem_of(hostname), stems, node["Status"]["State"]):
-            if has_data(hostname, node_id):
+            # leave.py or record-data.py refuses the removal of such a node.
+            if has_data(hostname, node_id) or files_in_the_way(hostname, node_id, False, ""):
                 continue
             drain(hostname, node_id)
             take_out(hostname, node_id, "whose droplet is no longer in the program")
@@ -132,6 +134,5 @@ def drain(hostname: str, node_id: str) -> None:
 def take_out(who: str, node_id: str, what: str) -> None:
     with membership_lock(who):
         demote(who, node_id)
-        record_safe_removal(who, node_id)
-        remove(who, node_id)
+        remove(who, node_id, lambda: record_safe_removal(who, node_id))
     say(who, f"removed node {node_id}, {what}")

@@ -1,9 +1,10 @@
 """Removes nodes from the swarm. A manager is demoted first. The caller holds the membership lock."""
 
 import time
+from collections.abc import Callable
 
 from jobs.runs import finish_runs
-from shared.engine import EngineError, ask
+from shared.engine import EngineError, Json, ask
 from shared.listing import reachability
 from shared.progress import WAIT_SECONDS, fail, retry, wait_until
 from shared.swarm import change_node, find_node, is_manager, look_at_node, node_path
@@ -12,11 +13,17 @@ from shared.swarm import change_node, find_node, is_manager, look_at_node, node_
 QUIET_SECONDS = 10
 
 
-def demote(who: str, node_id: str) -> None:
-    """Demotes a node. Returns when it is no longer a manager, and has had the time to learn that."""
+def demote(who: str, node_id: str, confirm: Callable[[Json], None] = lambda _: None) -> None:
+    """Demotes a node. Returns when it is no longer a manager, and has had the time to learn that.
+    confirm: gets the spec that is about to be changed, and fails if the demotion is no longer wanted."""
+
+    def as_worker(spec: Json) -> Json:
+        confirm(spec)
+        return {**spec, "Role": "worker"}
+
     is_alive = reachability(find_node(who, node_id) or {}) == "reachable"
     try:
-        change_node(who, node_id, lambda spec: {**spec, "Role": "worker"})
+        change_node(who, node_id, as_worker)
     except EngineError as error:
         # After --force-new-cluster a node may be a manager by name alone, and can be removed as it is.
         if "can't find manager in raft memberlist" in str(error) or not find_node(who, node_id):
@@ -55,9 +62,11 @@ def is_no_manager(node_id: str) -> bool:
     return not node or not is_manager(node) and not node.get("ManagerStatus")
 
 
-def remove(who: str, node_id: str) -> None:
+def remove(who: str, node_id: str, confirm: Callable[[], None]) -> None:
+    """confirm: is called after the last wait, and fails if the removal is no longer wanted."""
     # The swarm deletes the tasks of a removed node, and would then repeat the runs of jobs that ended there.
     finish_runs(who)
+    confirm()
     try:
         retry(who, lambda: ask("DELETE", node_path(node_id), force=1))
     except EngineError as error:

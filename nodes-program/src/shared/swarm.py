@@ -24,7 +24,7 @@ DAMAGED = "WAL|wal:|walpb:|snap:|snapshot"
 NAME_LABEL = "digitalocean-swarm.node"
 # On each node: the availability that the program gave it, and the value of swarm.reconcile at that time.
 AVAILABILITY_LABEL = "digitalocean-swarm.availability"
-# On a node that is about to leave: its availability before, and how many tasks its services ran (leave.py).
+# On a node that is about to leave: see drain/leaving_label.py.
 LEAVING_LABEL = "digitalocean-swarm.leaving"
 # On the swarm: the last maintenance that all nodes have had.
 MAINTENANCE_LABEL = "digitalocean-swarm.maintenance"
@@ -124,8 +124,10 @@ def why_no_manager(who: str) -> str:
     if not here["ControlAvailable"]:
         fail(
             who,
-            f"{HERE} is not a manager of the swarm (state: {state}{error and ', ' + error}). Run"
-            " 'digitalocean-swarm status', which shows how to repair the node",
+            f"{HERE} is not a manager of the swarm (state: {state}{error and ', ' + error}). If an"
+            " unfinished update has begun to replace or remove this manager, restore that update's edit, such"
+            " as its `revision`, and finish the update first. Otherwise run 'digitalocean-swarm status',"
+            " which shows how to repair the node",
         )
     return f"{HERE} sees no leader. {LEADER_ADVICE}"
 

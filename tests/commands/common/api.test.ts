@@ -27,3 +27,29 @@ test.each<["GET" | "POST" | "DELETE", number[], string, number, number]>([
     stderr.mockRestore();
   },
 );
+
+test.each([
+  [
+    "names a key that the client has just created",
+    7,
+    "7 are invalid key identifiers for Droplet creation.",
+    3,
+  ],
+  ["names another key", 8, "8 are invalid key identifiers for Droplet creation.", 1],
+  ["is refused for another reason", 7, "You specified an invalid size for Droplet creation.", 1],
+])("a refused request is repeated only for a new resource: it %s", async (_, key, message, count) => {
+  const stderr = jest.spyOn(process.stderr, "write").mockReturnValue(true);
+  let requests = 0;
+  const server = createServer(({ url }, response) =>
+    url === "/v2/droplets" && ++requests < 3
+      ? response.writeHead(422, { "retry-after": "0" }).end(JSON.stringify({ message }))
+      : response.end(JSON.stringify({ ssh_key: { id: 7 } })),
+  );
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const api = new Api("token", `http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+
+  await api.make("account/keys", {}, "ssh_key");
+  await api.request("POST", "droplets", { ssh_keys: [key] }).finally(() => server.close());
+  expect(requests).toBe(count);
+  stderr.mockRestore();
+});

@@ -32,6 +32,7 @@ export interface OutputNode {
   readonly reservedIp?: string;
   readonly publicIpv6?: string;
   readonly privateAddress: string;
+  readonly sshHostKey?: string;
 }
 
 /** One stack on one lab, for a scenario to act on, with access to its nodes. */

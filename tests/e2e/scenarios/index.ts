@@ -46,6 +46,7 @@ import { VOLUME_SNAPSHOTS } from "./data/volume-snapshots";
 import { WRITTEN_FILES } from "./data/written-files/scenarios";
 import { SURVIVED } from "./failures/disasters/scenarios";
 import { STRUCK } from "./failures/during-changes";
+import { REVERTS } from "./failures/reverts";
 import { KILLS } from "./failures/kills";
 import { LOST_HOSTS } from "./failures/lost-hosts";
 import { RECOVERY } from "./failures/recovery";
@@ -187,6 +188,7 @@ export const GROUPS: readonly (readonly Scenario[])[] = [
   ...inParts(ROLLOUTS, 1),
   RECONCILE,
   KILLS,
+  [REVERTS],
   [...SECURITY, ...CONTAINERS, ...CREDENTIALS],
   ...inParts(INTERRUPTED_BOOTS, 1),
   ...inParts(ENCRYPTED_NETWORKS, 1),

@@ -3,10 +3,14 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
 import { Account } from "../../../components/account/account";
+import {
+  isTemporaryAssignmentError,
+  isWorthRetrying,
+  mayNameNewResource,
+} from "../../../components/account/retries";
 import { lacksOnlyAssignment } from "../../../components/last-state/assignments";
 import type { LastCluster } from "../../../components/last-state/cluster";
 import { LastState } from "../../../components/last-state/state";
-import { isWorthRetrying } from "../../../components/network/assignment-retries";
 import { forgottenIp } from "../../../components/network/reserved-ip-options";
 import { IP_PROVIDER, reservedIpProvider } from "../../../components/network/reserved-ip-provider";
 import { hostOf } from "../../../components/nodes/addresses";
@@ -188,6 +192,25 @@ test.each([
   ["POST https://api/v2/reserved_ips/192.0.2.1/actions: 403 (request) not authorized", false],
   ["GET https://api/v2/droplets/7/actions: 404 (request) not found", false],
 ])("an assignment is repeated a few times, and only after a temporary error: %s", (error, isTemporary) => {
-  expect(isWorthRetrying([error, "an older error"])).toBe(isTemporary);
-  expect(isWorthRetrying(Array<string>(10).fill(error))).toBe(false);
+  expect(isWorthRetrying([error, "an older error"], isTemporaryAssignmentError)).toBe(isTemporary);
+  expect(isWorthRetrying(Array<string>(10).fill(error), isTemporaryAssignmentError)).toBe(false);
+});
+
+test.each([
+  [
+    'Error creating droplet: POST https://api/v2/droplets: 422 (request "7") 3b:16 are invalid key identifiers for Droplet creation.',
+    true,
+  ],
+  ["POST https://api/v2/droplets: 404 The resource you were accessing could not be found.", true],
+  ["POST https://api/v2/firewalls: 422 tag demo-1234567 does not exist", true],
+  ["PUT https://api/v2/load_balancers/7: 422 certificate not found", true],
+  ["POST https://api/v2/projects/7/resources: 404 not found", true],
+  ["POST https://api/v2/droplets: 422 creating this/these droplet(s) will exceed your droplet limit", false],
+  // Each of these operations may have created a droplet.
+  ["POST https://api/v2/droplets: 504 upstream not found", false],
+  ["GET https://api/v2/droplets/7: 404 not found", false],
+  ["POST https://api/v2/droplets/7/actions: 404 not found", false],
+  ["expected non-nil error with nil state during Create", false],
+])("a request is repeated only if it was refused for an unknown resource: %s", (error, isRepeated) => {
+  expect(mayNameNewResource(error)).toBe(isRepeated);
 });

@@ -15,7 +15,7 @@ import { faulty } from "./under-load";
 const GROWN = { ...BASE, workers: workers(3) };
 
 /** A `cloudInit` with which a new host joins the swarm, but its join command does not end. Otherwise, `up` would name the node before the kill. */
-const HOLDS_JOIN = `#!/bin/sh
+export const HOLDS_JOIN = `#!/bin/sh
 install /dev/stdin /usr/local/bin/curl <<'END'
 #!/bin/sh
 case "$*" in */swarm/join) /usr/bin/curl "$@"; exec sleep 600 ;; *) exec /usr/bin/curl "$@" ;; esac

@@ -165,7 +165,10 @@ async function ownProgram(reader: Reader, world: World): Promise<void> {
     `dockerMirror: "${world.lab.dockerMirror}", region:`,
   );
   await reader.save("index.ts", reader.adapted(program));
+  // DigitalOcean often refuses a droplet whose SSH key is seconds old.
+  await world.lab.behave({ newKeyLagMs: 30_000 });
   await reader.follow(SWARM_PAGE, "Create the swarm");
+  assert.match((await world.lab.requests(500)).join("\n"), /422 POST \/v2\/droplets/);
   await world.lab.behaveAsUsual();
 }
 

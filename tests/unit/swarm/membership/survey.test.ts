@@ -69,11 +69,24 @@ test("if no manager responds, a new worker gets the last known token, with a war
   ]);
 });
 
-test("the successor of the only manager asks its predecessor at the control endpoint", async () => {
+test("the successor of the only manager asks its predecessor", async () => {
   const one = await runUpdate(programOf({ managers: { count: 1 } }));
   const update = await runUpdate(programOf({ managers: { count: 1, revision: "b" } }), { last: one });
-  expect(update.surveys).toEqual([["198.51.100.1"]]);
+  expect(update.surveys).toEqual([["203.0.113.10"]]);
   expect(tokenOf(update, "demo-manager-0-b-join")).toBe(SURVEY.tokens.manager);
+});
+
+test("after a manager's replacement was reverted, a repair also asks the successor", async () => {
+  const one = await runUpdate(programOf({ managers: { count: 1 } }));
+  const replaced = await runUpdate(programOf({ managers: { count: 1, revision: "b" } }), { last: one });
+  const interrupted = {
+    ...replaced,
+    state: { ...one.state, ...replaced.state },
+    resources: [...replaced.resources, ...one.resources],
+  };
+  const revert = await runUpdate(programOf({ managers: { count: 1 }, ...RECONCILED }), { last: interrupted });
+  const successor = (replaced.get("demo-manager-0-b-join").inputs.connection as { host: string }).host;
+  expect(revert.surveys).toEqual([["203.0.113.10", successor]]);
 });
 
 test("a reconcile tells each host, also the first manager, how the managers see it", async () => {

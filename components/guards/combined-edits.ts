@@ -1,0 +1,106 @@
+/**
+ * Refuses the edits after which a login would fail. Above all, Pulumi deletes a node's `leave` Command with the login that the
+ * previous update has stored, so that login must still lead to another manager at the end of this update.
+ */
+import type { ExistingCluster } from "../account/existing-cluster";
+import { UserError } from "../common/errors";
+import { known } from "../common/run";
+import type { LastLeave, LastSwarm } from "../last-state/swarm";
+import { ControlEndpoint } from "../network/args";
+import { isReplacementRequested, lookUpNode, type WantedNode } from "../nodes/node";
+import { isSameKey } from "../ssh/keys";
+import type { Wanted } from "./wanted";
+
+/** @throws UserError that says in which order to apply the edits. */
+export async function refuseCombinedEdits(
+  wanted: Wanted,
+  existingCluster: ExistingCluster,
+  { leaves }: LastSwarm,
+): Promise<void> {
+  const kept = wanted.nodes.map(node => keptDropletOf(node, existingCluster));
+  refuseGeneratedKey(
+    wanted,
+    existingCluster,
+    leaves.filter(({ identity }) => kept.includes(identity)),
+  );
+  const departing = leaves.filter(({ identity }) => !kept.includes(identity));
+  if (departing.length === 0) return;
+
+  const [oldFirst] = existingCluster.last.nodes;
+  const oldFirstId = oldFirst?.dropletId ?? "";
+  const refuse = (problem: string, advice: string): never => {
+    throw new UserError(`${wanted.errorPrefix}: ${problem}, so nothing was changed. ${advice}`);
+  };
+
+  const isOldFirstRemoved = !kept.includes(oldFirstId) && existingCluster.droplet(oldFirstId) !== undefined;
+  if (wanted.network.controlEndpoint === ControlEndpoint.FirstManager && isOldFirstRemoved)
+    refuse(
+      `this update would remove or replace ${oldFirst?.name}, whose address is the control endpoint`,
+      'Undo that edit. To replace the first manager, move to a cluster with `controlEndpoint: reservedIp`: see "What cannot change" in docs/operate.md',
+    );
+
+  const changed = await changedLogin(wanted, existingCluster, departing, kept[0] === undefined);
+  if (!changed) return;
+
+  const nodes = [...new Set(departing.map(({ name }) => name))].join(", ");
+  // A change of the login needs all managers, and a lost droplet's replacement cannot be put off.
+  const isAnyLost = departing.some(
+    ({ identity }) => existingCluster.isGone(identity) || existingCluster.droplet(identity)?.status === "off",
+  );
+  refuse(
+    `one update cannot both change ${changed} and remove or replace ${nodes}, because the removal uses the previous login`,
+    isAnyLost
+      ? `First restore ${changed}, and run \`pulumi up\` with the other edits. Then change ${changed} in a second update`
+      : `First change only ${changed}, and run \`pulumi up\`. Then remove or replace the nodes in a second update`,
+  );
+}
+
+/** Refuses to go back from the user's own SSH key once Pulumi has deleted the generated key. No droplet would have its successor. */
+function refuseGeneratedKey(
+  { errorPrefix, args }: Wanted,
+  { cluster, last }: ExistingCluster,
+  staying: readonly LastLeave[],
+): void {
+  const getsNewKey = args.ssh?.privateKey === undefined && !last.keys.has(`${cluster}-ssh`);
+  if (getsNewKey && staying.some(({ login }) => login.privateKey !== undefined))
+    throw new UserError(
+      `${errorPrefix}: without \`ssh.privateKey\`, this update would generate an SSH key that no droplet accepts, so nothing was changed. Restore the settings of your own key`,
+    );
+}
+
+/** Returns the ID of a node's droplet, unless this update creates a droplet for the node. */
+function keptDropletOf(node: WantedNode, existingCluster: ExistingCluster): string | undefined {
+  const { cluster, last } = existingCluster;
+  const id = lookUpNode(last.droplets, cluster, node)?.id;
+  const { revision = node.revision } = lookUpNode(last.savedNodes, cluster, node) ?? {};
+  const isKept =
+    id && revision === node.revision && !isReplacementRequested(id) && !existingCluster.isGone(id);
+  return isKept ? id : undefined;
+}
+
+/**
+ * Returns the setting whose previous value no longer works at the end of this update. The firewall closes the previous port.
+ * The previous user and key keep working on the existing droplets, but a new droplet has only the new ones.
+ */
+async function changedLogin(
+  { ssh, args }: Wanted,
+  { cluster, last }: ExistingCluster,
+  departing: readonly LastLeave[],
+  isFirstManagerNew: boolean,
+): Promise<string | undefined> {
+  const logins = departing.map(({ login }) => login);
+  if (logins.some(({ port = ssh.port }) => port !== ssh.port)) return "`ssh.port`";
+  if (!isFirstManagerNew) return undefined;
+
+  const user = await known(ssh.user);
+  if (user !== undefined && logins.some(login => (login.user ?? user) !== user)) return "`ssh.user`";
+
+  const previousKeys = new Set(logins.flatMap(({ privateKey }) => privateKey ?? []));
+  // The program generates a key if the state has none. A preview may not know a key that is an Output.
+  const key =
+    args.ssh?.privateKey === undefined
+      ? (last.keys.get(`${cluster}-ssh`)?.privateKeyOpenssh ?? "")
+      : await known(args.ssh.privateKey);
+  const isKeyChanged = key !== undefined && [...previousKeys].some(previous => !isSameKey(previous, key));
+  return isKeyChanged ? "the SSH key" : undefined;
+}
