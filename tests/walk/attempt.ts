@@ -2,14 +2,18 @@
 import { say, unlessInterrupted } from "../e2e/runner/make-world";
 import type { World } from "../e2e/runner/world";
 import { walkImpatiently } from "./impatient";
+import { walkInterrupted } from "./interrupted/walk";
 import { type Numbered, sensible } from "./plan";
 import { shrink } from "./shrink";
 import { StepFailed, walk } from "./walk";
 
+const WALKS = { impatient: walkImpatiently, interrupted: walkInterrupted };
+
 /** One cluster's steps. */
 export interface Planned {
   readonly seed: number;
-  readonly impatient?: boolean;
+  /** The flag that selects the kind of walk. @default the ordinary walk */
+  readonly kind?: keyof typeof WALKS;
   /** How many steps were planned from the seed. Some may be left out of {@link steps}. */
   readonly length: number;
   readonly steps: readonly Numbered[];
@@ -24,13 +28,10 @@ export interface Failure {
 }
 
 /** Runs a walk and prints each step. Returns the failure, if there is one. */
-export async function attempt(
-  world: World,
-  { seed, steps, impatient }: Planned,
-): Promise<Failure | undefined> {
+export async function attempt(world: World, { seed, steps, kind }: Planned): Promise<Failure | undefined> {
   const numberOf = (done?: number) => (done === undefined ? "" : String(steps[done]?.number ?? ""));
   try {
-    await (impatient ? walkImpatiently : walk)(
+    await (kind ? WALKS[kind] : walk)(
       world,
       steps.map(({ text }) => text),
       (step, seconds, done) => {
@@ -64,7 +65,7 @@ export function reasonOf({ step, message }: StepFailed): string {
  * @param again - The command that repeats the whole walk.
  */
 export async function shorten(world: World, failed: Planned, again: string, minutes: number): Promise<void> {
-  const possible = (steps: readonly Numbered[]) => (failed.impatient ? steps : sensible(steps));
+  const possible = (steps: readonly Numbered[]) => (failed.kind ? steps : sensible(steps));
   const until = Date.now() + minutes * 60_000;
   const found = await shrink(
     failed.steps,

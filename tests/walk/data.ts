@@ -10,9 +10,10 @@ import type { Asked } from "./model";
 
 const SERVICE = "keeper";
 const FILE = "/var/lib/docker/volumes/rows/_data/file";
-const PIN = "node.labels.digitalocean-swarm.data.volume.rows==here";
-const REFUSED = /stays in the swarm, as it has data that would be lost with its droplet, ([\w-]+):/;
-const UNSEEN = /error: (\S+) may have data, so it is not deleted/;
+const LABEL = "digitalocean-swarm.data.volume.rows";
+const PIN = `node.labels.${LABEL}==here`;
+export const REFUSED = /stays in the swarm, as it has data that would be lost with its droplet, ([\w-]+):/;
+export const UNSEEN = /error: (\S+) may have data, so it is not deleted/;
 /** The most refusals of one `up`. The data may be moved to a node that is to leave, too. */
 const MOST_REFUSALS = 8;
 
@@ -25,6 +26,10 @@ export class Data {
   private readonly deleteData: string[] = [];
 
   public constructor(private readonly world: World) {}
+
+  public get holder(): string | undefined {
+    return this.hostname;
+  }
 
   /** Notes that a droplet is deleted behind the program's back: no promise holds for its data. */
   public lost(hostname: string): void {
@@ -49,7 +54,6 @@ export class Data {
           continue;
         }
         if (!holder) throw error;
-        assert.equal(holder, this.hostname, "a node without the data was kept for it");
         await this.moveAway(holder);
       }
   }
@@ -74,10 +78,28 @@ export class Data {
     const { world } = this;
     const active = await world.onControl("docker node ls --format '{{.Hostname}} {{.Availability}}'");
     const hostname = [...active.matchAll(/^(\S+) Active$/gm)].at(-1)?.[1];
-    if (!hostname) return;
-    await world.onControl(
-      `docker node update --label-add ${PIN.replace("node.labels.", "").replace("==", "=")} ${hostname}`,
-    );
+    if (hostname) await this.createOn(hostname);
+  }
+
+  /** Removes the service with all copies of its data, and creates both again on a droplet. */
+  public async renewOn(hostname: string): Promise<void> {
+    const { world } = this;
+    if (hostname === this.hostname) return;
+    await world.onControl(`docker service rm ${SERVICE}`);
+    for (const node of world.nodes) {
+      await world.eventually(60, `${node.name} to remove its copy`, async () =>
+        assert.equal((await world.inside(node, "docker volume rm --force rows")).code, 0),
+      );
+      await world.onControl(
+        `docker node update --label-add ${LABEL} ${node.nodeId} && docker node update --label-rm ${LABEL} ${node.nodeId}`,
+      );
+    }
+    await this.createOn(hostname);
+  }
+
+  private async createOn(hostname: string): Promise<void> {
+    const { world } = this;
+    await world.onControl(`docker node update --label-add ${LABEL}=here ${hostname}`);
     await this.deploy();
     await write(world, SERVICE);
     this.hostname = hostname;
@@ -91,8 +113,10 @@ export class Data {
     );
   }
 
-  private async moveAway(holder: string): Promise<void> {
+  /** Moves the data off a node that an `up` has refused to remove. */
+  public async moveAway(holder: string): Promise<void> {
     const { world } = this;
+    assert.equal(holder, this.hostname, "a node without the data was kept for it");
     const droplet = (await world.lab.droplets()).find(({ hostname }) => hostname === holder);
     if (droplet?.status === "off") await world.lab.act(holder, "power_on");
     let target = "";
@@ -102,7 +126,8 @@ export class Data {
       const nodes = await world.onControl(
         `docker node ls --quiet | xargs docker node inspect --format '${format}'`,
       );
-      target = [...nodes.matchAll(/^(\S+) ready ?$/gm)].at(-1)?.[1] ?? "";
+      target =
+        [...nodes.matchAll(/^(\S+) ready ?$/gm)].findLast(([, hostname]) => hostname !== holder)?.[1] ?? "";
       assert.match(nodes, new RegExp(`^${holder} ready`, "m"));
     });
     await command(world, `volumes move rows ${target}`);

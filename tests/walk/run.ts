@@ -1,14 +1,18 @@
 /** Runs random walks: `npm run walk -- --steps 500 --seed 1`. */
 import "../../commands/common/broken-pipe";
 
+import * as path from "node:path";
+
 import { Command, Option } from "commander";
 
 import { chooseKind, type Driver } from "../../lab/drivers";
 import { say, speedUpPulumi, withWorlds } from "../e2e/runner/make-world";
 import { Run } from "../e2e/runner/outcomes";
 import type { World } from "../e2e/runner/world";
+import { releasedProgram } from "../upgrade/released-program";
 import { attempt, type Planned, shorten } from "./attempt";
 import { planImpatient } from "./impatient";
+import { planInterrupted } from "./interrupted/plan";
 import { plan, sensible } from "./plan";
 import { sideBySide } from "./side-by-side";
 
@@ -17,6 +21,8 @@ interface Options {
   readonly length: number;
   readonly seed: number;
   readonly impatient?: boolean;
+  readonly interrupted?: boolean;
+  readonly commit?: string;
   readonly only?: string;
   readonly driver?: Driver["kind"];
   readonly lab: string;
@@ -35,6 +41,15 @@ async function main(): Promise<void> {
     .option("--length <count>", "after how many steps a new cluster is made, with the next seed", Number, 25)
     .option("--seed <number>", "decides the steps", Number, 1)
     .option("--impatient", "try commands at random on a swarm without a quorum; needs the Pulumi CLI")
+    .addOption(
+      new Option(
+        "--interrupted",
+        "end updates early, and then repeat, revert or edit again; needs the Pulumi CLI",
+      ).conflicts("impatient"),
+    )
+    .addOption(
+      new Option("--commit <commit>", "run the program of another commit or version").conflicts("results"),
+    )
     .addOption(
       new Option(
         "--only <numbers>",
@@ -60,27 +75,38 @@ async function main(): Promise<void> {
   const driver = await chooseKind(options.driver);
   const run = await Run.begin(driver, options.results);
   const walks = await planAll(options);
-  await withWorlds(options.lab, Math.min(options.labs, walks.length), { ...options, driver }, worlds =>
-    sideBySide(walks, worlds, (one, world) => walkOne(world, one, run, options)),
+  await withWorlds(
+    options.lab,
+    Math.min(options.labs, walks.length),
+    { ...options, driver },
+    async worlds => {
+      const { commit } = options;
+      if (commit)
+        for (const world of worlds)
+          await world.use(releasedProgram(commit, path.join(world.dir, "released")));
+      await sideBySide(walks, worlds, (one, world) => walkOne(world, one, run, options));
+    },
   );
   say(`\n${run.table(walks.map(nameOf))}`);
   process.exitCode = run.count("failed") > 0 ? 1 : 0;
 }
 
 /** Splits the steps into walks, each with the next seed. */
-function planAll({ steps, length, seed, only, impatient }: Options): Promise<Planned[]> {
+function planAll({ steps, length, seed, only, impatient, interrupted }: Options): Promise<Planned[]> {
+  const kind = interrupted ? "interrupted" : impatient ? "impatient" : undefined;
+  const planSteps = kind ? { impatient: planImpatient, interrupted: planInterrupted }[kind] : plan;
   const numbers = only?.split(",").map(Number);
   return Array.fromAsync({ length: numbers ? 1 : Math.ceil(steps / length) }, async (_, i) => {
-    const whole = await (impatient ? planImpatient : plan)(seed + i, Math.min(length, steps - i * length));
+    const whole = await planSteps(seed + i, Math.min(length, steps - i * length));
     const taken = whole
       .map((text, at) => ({ number: at + 1, text }))
       .filter(({ number }) => numbers?.includes(number) ?? true);
-    return { seed: seed + i, length: whole.length, impatient, steps: impatient ? taken : sensible(taken) };
+    return { seed: seed + i, length: whole.length, kind, steps: kind ? taken : sensible(taken) };
   });
 }
 
-const nameOf = ({ seed, steps, impatient }: Planned) =>
-  `seed ${seed}, ${steps.length} ${impatient ? "impatient " : ""}steps`;
+const nameOf = ({ seed, steps, kind }: Planned) =>
+  `seed ${seed}, ${steps.length} ${kind ? `${kind} ` : ""}steps`;
 
 /** Runs a walk, unless the results already have it. Returns whether to go on with the next seed. */
 async function walkOne(world: World, one: Planned, run: Run, options: Options): Promise<boolean> {
@@ -94,7 +120,7 @@ async function walkOne(world: World, one: Planned, run: Run, options: Options): 
   const seconds = (Date.now() - started) / 1000;
   run.add({ name, seconds, result: failure ? "failed" : "passed", detail: failure?.summary });
   if (!failure) return true;
-  const again = `npm run walk -- --driver ${world.driver.kind} --seed ${seed} --steps ${length} --length ${length}${one.impatient ? " --impatient" : ""}`;
+  const again = `npm run walk -- --driver ${world.driver.kind} --seed ${seed} --steps ${length} --length ${length}${one.kind ? ` --${one.kind}` : ""}${options.commit ? ` --commit ${options.commit}` : ""}`;
   say(`To walk so again:\n  ${again}`);
   if (goOn) await world.clear();
   else if (!keep)
