@@ -41,23 +41,18 @@ const TEMPORARY_ASSIGNMENT_ERRORS = [
   /\/reserved_ips\/\S+ 404 /,
 ];
 
-/** Returns whether the provider's error is the refusal of a request that may name a resource which is too new. */
-export function mayNameNewResource(error: string): boolean {
+/** Returns whether the provider's error is the refusal of one of these requests, which may name a resource that is too new. */
+export function mayNameNewResource(error: string, requests = REPEATABLE_REQUESTS): boolean {
   const [, request = "", status, message = ""] = /\b((?:POST|PUT) \S+): (\d{3}) (.*)/.exec(error) ?? [];
-  return (
-    REPEATABLE_REQUESTS.some(pattern => pattern.test(request)) &&
-    namesUnknownResource(Number(status), message)
-  );
+  return requests.some(pattern => pattern.test(request)) && namesUnknownResource(Number(status), message);
 }
 
 export function isTemporaryAssignmentError(error: string): boolean {
-  return TEMPORARY_ASSIGNMENT_ERRORS.some(pattern => pattern.test(error)) || mayNameNewDroplet(error);
+  return (
+    TEMPORARY_ASSIGNMENT_ERRORS.some(pattern => pattern.test(error)) ||
+    mayNameNewResource(error, [/\/actions$/])
+  );
 }
-
-const mayNameNewDroplet = (error: string): boolean => {
-  const [, status, message = ""] = /\bPOST \S+\/actions: (\d{3}) (.*)/.exec(error) ?? [];
-  return namesUnknownResource(Number(status), message);
-};
 
 /**
  * @param errors - The error of each attempt so far, newest first. An error hook gets only their text.

@@ -56,8 +56,8 @@ export class ClusterGates {
     this.resolvePreflight(isNameKept.then(() => runPreflightChecks(name, wanted, { parent: cluster })));
   }
 
-  /** Resolves {@link deleteDataSaved} as soon as the given Command has run. */
-  public watchDeleteData(command: pulumi.Resource): void {
-    command.urn.apply(this.resolveDeleteData);
+  /** Resolves {@link deleteDataSaved} together with the given Output. */
+  public watchDeleteData(hasRun: pulumi.Output<unknown>): void {
+    hasRun.apply(this.resolveDeleteData);
   }
 }

@@ -2,8 +2,8 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { warnOfAddress } from "../guards/console-changes";
-import { requireJoinable } from "../guards/lost-droplets";
-import { requireRunning } from "../guards/lost-managers";
+import { dropletsReplacedFirst } from "../guards/kept-droplets";
+import { requireRunning } from "../guards/lost-droplets";
 import { refuseUncheckedDataLoss } from "../guards/lost-volumes";
 import { stacksOn } from "../last-state/stacks";
 import { lastSwarm } from "../last-state/swarm";
@@ -82,13 +82,10 @@ export function swarmNodes(
   { name, settings, gates }: ClusterContext,
   { managers, workers, firstManager }: Pools,
 ): SwarmNode[] {
-  // The user raises `generation` to recover a broken swarm, which needs a running first manager.
-  const { generation } = settings.swarm;
   const facts = Promise.all([gates.found, lastSwarm(name)]);
-  const first = generation > 0 ? requireRunning(firstManager, generation, facts) : firstManager;
-
-  const others = [managers, ...workers].flatMap(({ nodes }) => nodes).slice(1);
-  return [first, ...others].map(node => requireJoinable(node, facts));
+  return [managers, ...workers]
+    .flatMap(({ nodes }) => nodes)
+    .map(node => requireRunning(node, node === firstManager ? settings.swarm.generation : 0, facts));
 }
 
 /** Returns what a cluster passes to its `Swarm` besides the public arguments of `Swarm`. */
@@ -116,9 +113,10 @@ export function swarmInternals(
       httpPorts: openPorts(settings.network.firewall).apply(httpRanges),
       stacks: () => stacksOn(child.parent),
       isProtected: settings.args.deletionProtection ?? false,
+      replacedFirst: gates.found.then(found => dropletsReplacedFirst(settings.nodes, found)),
       unmatched: gates.preflight.then(({ unmatched }) => unmatched),
       withPersistentVolumes: settings.nodes.filter(hasPersistentDockerVolumes).map(node => node.name),
-      onPermitted: command => gates.watchDeleteData(command),
+      onPermitted: hasRun => gates.watchDeleteData(hasRun),
       onAssigned: assignment => void warnOfAddress(assignment, gates.last),
     },
   };

@@ -7,8 +7,8 @@ import { UserError } from "../common/errors";
 import { known } from "../common/run";
 import type { LastLeave, LastSwarm } from "../last-state/swarm";
 import { ControlEndpoint } from "../network/args";
-import { isReplacementRequested, lookUpNode, type WantedNode } from "../nodes/node";
 import { isSameKey } from "../ssh/keys";
+import { keptDropletOf } from "./kept-droplets";
 import type { Wanted } from "./wanted";
 
 /** @throws UserError that says in which order to apply the edits. */
@@ -43,15 +43,9 @@ export async function refuseCombinedEdits(
   if (!changed) return;
 
   const nodes = [...new Set(departing.map(({ name }) => name))].join(", ");
-  // A change of the login needs all managers, and a lost droplet's replacement cannot be put off.
-  const isAnyLost = departing.some(
-    ({ identity }) => existingCluster.isGone(identity) || existingCluster.droplet(identity)?.status === "off",
-  );
   refuse(
     `one update cannot both change ${changed} and remove or replace ${nodes}, because the removal uses the previous login`,
-    isAnyLost
-      ? `First restore ${changed}, and run \`pulumi up\` with the other edits. Then change ${changed} in a second update`
-      : `First change only ${changed}, and run \`pulumi up\`. Then remove or replace the nodes in a second update`,
+    `First restore ${changed}, and run \`pulumi up\` with the other edits. Then set up the new login on any new droplet by hand, and change ${changed} in a second update`,
   );
 }
 
@@ -66,16 +60,6 @@ function refuseGeneratedKey(
     throw new UserError(
       `${errorPrefix}: without \`ssh.privateKey\`, this update would generate an SSH key that no droplet accepts, so nothing was changed. Restore the settings of your own key`,
     );
-}
-
-/** Returns the ID of a node's droplet, unless this update creates a droplet for the node. */
-function keptDropletOf(node: WantedNode, existingCluster: ExistingCluster): string | undefined {
-  const { cluster, last } = existingCluster;
-  const id = lookUpNode(last.droplets, cluster, node)?.id;
-  const { revision = node.revision } = lookUpNode(last.savedNodes, cluster, node) ?? {};
-  const isKept =
-    id && revision === node.revision && !isReplacementRequested(id) && !existingCluster.isGone(id);
-  return isKept ? id : undefined;
 }
 
 /**

@@ -1,12 +1,9 @@
 /** Stops an update at once if DigitalOcean's API shows that no manager can respond. */
-import * as pulumi from "@pulumi/pulumi";
-
 import type { ExistingCluster } from "../account/existing-cluster";
 import { outagesOf } from "../account/outages";
 import { UserError } from "../common/errors";
 import { log } from "../common/log";
 import type { LastSwarm } from "../last-state/swarm";
-import type { SwarmNode } from "../nodes/node";
 import type { Wanted } from "./wanted";
 
 /** In the wrong account, a recovery would abandon a working swarm. */
@@ -56,35 +53,6 @@ export function checkManagers(
 }
 
 /** Returns sentences to append to an error, unless one of the cluster's droplets proves that the account is right. */
-function accountAdvice(existingCluster: ExistingCluster): string {
+export function accountAdvice(existingCluster: ExistingCluster): string {
   return existingCluster.droplets().length === 0 ? `. ${CHECK_ACCOUNT}` : "";
-}
-
-/**
- * Returns a copy of the first manager whose `identity` Output fails if the swarm is about to be recovered on
- * a droplet that is deleted or powered off. A preflight check cannot detect that case, because it sees
- * neither `--replace` nor, in a preview, `--refresh`.
- */
-export function requireRunning(
-  node: SwarmNode,
-  generation: number,
-  facts: Promise<[ExistingCluster, LastSwarm]>,
-): SwarmNode {
-  const identity = pulumi.output(node.identity).apply(async id => {
-    const [existingCluster, last] = await facts;
-    const isExistingDroplet = [...existingCluster.last.droplets.values()].some(droplet => droplet.id === id);
-    // There is nothing to check for a new droplet, or if this recovery (`generation`) has already happened.
-    if (!isExistingDroplet || last.generations.includes(generation)) return id;
-    if (existingCluster.isGone(id))
-      throw new UserError(
-        `the droplet of ${node.name} was deleted, but is still in Pulumi's state. Run \`pulumi up --refresh\`${accountAdvice(existingCluster)}`,
-      );
-    if (existingCluster.droplet(id)?.status === "off")
-      throw new UserError(
-        `the swarm cannot be recovered on ${node.name}, whose droplet is powered off. Power the droplet on, or see docs/recovery.md`,
-      );
-
-    return id;
-  });
-  return { ...node, identity };
 }

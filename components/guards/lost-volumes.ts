@@ -7,6 +7,7 @@ import { UserError } from "../common/errors";
 import { known } from "../common/run";
 import type { VolumeOutputs } from "../last-state/cluster";
 import { exportedResources, unreadableStateError } from "../last-state/read";
+import { withoutSuffix } from "../nodes/generated-names";
 import type { MissingVolume } from "../nodes/missing-volumes";
 import type { WantedNode } from "../nodes/node";
 import { namesInDeleteData, volumeNames } from "../nodes/volumes";
@@ -110,7 +111,7 @@ export function refuseUncheckedDataLoss(
   const desiredNames = new Set(nodes.map(({ name }) => `${existingCluster.cluster}-${name}`));
   const dropletsAtRisk = existingCluster
     .droplets(tag)
-    .filter(droplet => droplet.volumeIds.length > 0 || !desiredNames.has(droplet.name.slice(0, -8)));
+    .filter(droplet => droplet.volumeIds.length > 0 || !desiredNames.has(withoutSuffix(droplet.name) ?? ""));
   if (dropletsAtRisk.length > 0)
     throw unreadableStateError(
       `whether it would delete data on ${dropletsAtRisk.map(({ name }) => name).join(", ")}`,
@@ -192,7 +193,7 @@ function throwVolumeLossError(names: readonly string[]): never {
   throw new UserError(
     [
       `this edit would delete ${names.length === 1 ? "a block volume with its" : "block volumes with their"} data, so nothing is deleted: ${names.join(", ")}`,
-      "  - If you renamed a pool or a volume, or have reverted a rename, set `formerName` to the name in this list to keep the data.",
+      "  - If you renamed a pool or a volume, or have reverted a rename, set `formerName` to keep the data. For `db-0-data`, the pool's former name is `db`, and the volume's is `data`.",
       "  - If you lowered `count`, list the number of the node to remove in `skip`, or revert the edit.",
       `  - If the data may be deleted, allow that with: \`deleteData: [${names.map(name => `"${name}"`).join(", ")}]\``,
     ].join("\n"),

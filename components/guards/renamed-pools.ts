@@ -11,13 +11,22 @@ import type { Wanted } from "./wanted";
 const HOST_KEY = "-host-key";
 
 /** @throws InvalidArgsError that names the `formerName` which keeps the pool's droplets. */
-export function refuseLostNames({ errorPrefix, nodes }: Wanted, existingCluster: ExistingCluster): void {
+export function refuseLostNames(
+  { errorPrefix, nodes, args }: Wanted,
+  existingCluster: ExistingCluster,
+): void {
   const workers = nodes.filter(({ role }) => role === "worker");
+  const namesInUse = Object.entries(args.workers ?? {}).flatMap(([pool, { formerName = pool }]) => [
+    pool,
+    formerName,
+  ]);
   const errors = [...Map.groupBy(workers, ({ pool }) => pool)].flatMap(([pool, members]) => {
     const formerPool = members[0]?.formerPool;
     const storedNames = new Set([
       ...namesWithSameKey(pool, formerPool, existingCluster),
-      ...members.flatMap(node => poolWithDropletOf(node, nodes, existingCluster) ?? []),
+      ...members
+        .flatMap(node => poolWithDropletOf(node, existingCluster) ?? [])
+        .filter(name => !namesInUse.includes(name)),
     ]);
     storedNames.delete(pool);
     return errorFor(pool, formerPool, [...storedNames]);
@@ -45,12 +54,8 @@ function namesWithSameKey(pool: string, formerPool = pool, { cluster, last }: Ex
   return keysByName.filter(({ key }) => ownKeys.includes(key)).map(stored => stored.pool);
 }
 
-/** Returns the pool in the state that has a droplet which was created for this node, if the update would replace that droplet. */
-function poolWithDropletOf(
-  node: WantedNode,
-  nodes: readonly WantedNode[],
-  { cluster, last }: ExistingCluster,
-): string | undefined {
+/** For a node without a droplet, returns the pool in the state that has a droplet which was created for that node. */
+function poolWithDropletOf(node: WantedNode, { cluster, last }: ExistingCluster): string | undefined {
   if (lookUpNode(last.droplets, cluster, node)) return undefined;
 
   // A droplet keeps its first name when its pool is renamed.
@@ -60,9 +65,7 @@ function poolWithDropletOf(
       ([resource, { name = "" }]) =>
         withoutSuffix(name) === `${cluster}-${node.name}` && resource.endsWith(numberAndRevision),
     ) ?? [];
-  const storedName = resource?.slice(cluster.length + 1);
-  const isKept = nodes.some(({ name, formerName = name }) => [name, formerName].includes(storedName ?? ""));
-  return isKept ? undefined : storedName?.slice(0, -numberAndRevision.length);
+  return resource?.slice(cluster.length + 1, -numberAndRevision.length);
 }
 
 /** @param otherNames - The pool's names in the state, apart from its present name. */

@@ -13,6 +13,7 @@ export interface Wanted {
   readonly errorPrefix: string;
   readonly args: BackupPrefixes & {
     readonly ssh?: SshOptions;
+    readonly workers?: Readonly<Record<string, { readonly formerName?: string }>>;
     readonly deleteData?: readonly string[];
     readonly deletionProtection?: boolean;
   };

@@ -15,6 +15,8 @@ interface ListedHost {
 
 export interface RemovedHost {
   readonly name: string;
+  /** The node's name before a rename, which may be unfinished. */
+  readonly formerName?: string;
   readonly identity: string;
   readonly nodeId: string;
   /** The swarm that the node has joined. */
@@ -56,10 +58,11 @@ function removedHost(
   leave: Partial<CommandOutputs>,
 ): RemovedHost {
   const [identity = "", nodeId = ""] = leave.triggers ?? [];
-  const { cluster, generation = 0 } = valuesIn(leave.stdin);
+  const { cluster, generation = 0, former_name: formerName } = valuesIn(leave.stdin);
   const login = loginOf(state, swarm, name);
   return {
     name,
+    ...(typeof formerName === "string" && { formerName }),
     identity,
     nodeId,
     clusterId: String(cluster),

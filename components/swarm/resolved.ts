@@ -47,16 +47,18 @@ interface ClusterFacts {
   readonly stacks: () => Promise<ClusterStacks>;
   /** Value of `deletionProtection`. */
   readonly isProtected: boolean;
+  /** The IDs of the droplets that this update deletes before it creates their replacements. */
+  readonly replacedFirst: Promise<readonly string[]>;
   /** The entries of `deleteData` that do not name a block volume. */
   readonly unmatched: Promise<string[]>;
   /** The names of the nodes that are configured to store Docker's volumes on a block volume. */
   readonly withPersistentVolumes: readonly string[];
   /**
-   * A callback that receives the Command that stores `deleteData` in the swarm. The cluster must wait for that Command
-   * before it replaces a node that has block volumes. Such a node leaves the swarm before its replacement is created, and
-   * the data-loss check on leaving reads `deleteData`.
+   * A callback that receives an Output which resolves once `deleteData` is stored in the swarm. The cluster must wait for that
+   * Output before it replaces a node that has block volumes. Such a node leaves the swarm before its replacement is created,
+   * and the data-loss check on leaving reads `deleteData`.
    */
-  readonly onPermitted: (command: pulumi.Resource) => void;
+  readonly onPermitted: (hasRun: pulumi.Output<unknown>) => void;
   /** Called with the assignment of the reserved IP to the first manager. */
   readonly onAssigned: (assignment: IpAssignment) => void;
 }

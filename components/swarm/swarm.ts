@@ -233,7 +233,6 @@ function protectData(
     .apply(isNew => (isNew ? pulumi.output("") : controlAddress))
     .apply(() => first.joined);
   const deleteDataCommand = permitDeletion(context, clusterId, [first.joined, afterAssignment]);
-  context.args.cluster?.onPermitted(deleteDataCommand);
 
   const before = [...pools.map(pool => pool.reconciled), deleteDataCommand];
   const recorded = saveDataLabels(

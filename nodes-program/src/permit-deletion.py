@@ -2,11 +2,15 @@
 Runs before any node leaves, and before any stack is removed.
 
 In: cluster: the swarm's ID. names: deleteData. is_protected: deletionProtection.
+    unrecorded: as for record-data.py, the droplets with block volumes, which are deleted before that script
+    runs. drain_seconds: as for leave.py.
 """
 
 import json
+from collections.abc import Sequence
 
 from data.former import guard_earlier_versions
+from drain.departure import remove_nodes_of
 from model.labels import DELETE_LABEL, PROTECTED_LABEL
 from shared.earlier_runs import replace_earlier_runs
 from shared.progress import run_step
@@ -14,7 +18,14 @@ from shared.settings import label_swarm
 from shared.swarm import require_manager_of
 
 
-def main(node: str, cluster: str, names: list[str], is_protected: bool) -> None:
+def main(
+    node: str,
+    cluster: str,
+    names: list[str],
+    is_protected: bool,
+    unrecorded: Sequence[str] = (),
+    drain_seconds: int = 0,
+) -> None:
     """Stores the cluster's deletion settings in swarm labels, and makes older installed versions of the node
     removal script obey them.
 
@@ -32,6 +43,7 @@ def main(node: str, cluster: str, names: list[str], is_protected: bool) -> None:
         },
     )
     guard_earlier_versions()
+    remove_nodes_of(node, unrecorded, drain_seconds, leaves_first=True)
 
 
 run_step(main)

@@ -32,7 +32,7 @@ from data.leaving import data_in_the_way
 from data.pins import pin_services, start_anew
 from data.reported import label_reported_data
 from data.verify import Verification
-from drain.departure import Departure
+from drain.departure import remove_nodes_of
 from drain.leaving_label import call_off_removals
 from drain.tasks import is_up
 from images.sync import share_images
@@ -50,7 +50,7 @@ from shared.engine import Json
 from shared.leftovers import take_out
 from shared.progress import WAIT_SECONDS, fail, run_step, say, wait_until
 from shared.settings import label_swarm
-from shared.swarm import find_node, require_manager_of
+from shared.swarm import require_manager_of
 
 BACKUPS_ADVICE = "To look for a backup to restore, run `digitalocean-swarm volumes backups`"
 # The nodes that have just turned out to lack their data, by the name of the volume or path.
@@ -125,7 +125,7 @@ def main(
             fail(swarm_node.name or swarm_node.hostname, f"stays in the swarm, as {reason}")
     for node_id in unguarded:
         refuse_unchecked(node, node_id, is_listed=inventory.swarm.node(node_id) is not None)
-    remove_unrecorded_nodes(inventory, unrecorded, members, start_seconds)
+    remove_nodes_of(node, unrecorded, start_seconds, staying_ids=members)
 
     warn_of_missing_data(inventory, losses)
     await_starts(inventory, stopped, start_seconds)
@@ -231,19 +231,6 @@ def remove_lost_nodes(inventory: Inventory, gone: list[str]) -> None:
                     f"warning: {name} is lost with the droplet of {lost_node.title}. {BACKUPS_ADVICE}",
                 )
             remove_from_swarm(inventory, lost_node, "whose droplet is gone")
-
-
-def remove_unrecorded_nodes(
-    inventory: Inventory, droplets: Sequence[str], members: list[str], drain_seconds: int
-) -> None:
-    """Checks and removes the nodes of droplets for which Pulumi does not run leave.py."""
-    for node in inventory.swarm.nodes:
-        if node.hostname in droplets and node.id not in members:
-            if seen := find_node(node.hostname, node.id):
-                Departure(node.hostname, seen, drain_seconds).run()
-            refuse_unchecked(node.hostname, node.id)
-            say(node.hostname, "left the swarm")
-            inventory.forget(node)
 
 
 def wait_until_down(inventory: Inventory, node: Node) -> bool:

@@ -1,4 +1,7 @@
 /** What an interrupted update leaves behind: its scripts go on, and its droplets may lack a `leave` Command. */
+import { existsSync } from "node:fs";
+
+import { command, input } from "../../components/swarm/commands/script";
 import { addNode, DATA, record, ROWS, swarmWith } from "./helpers/data-host";
 import type { FakeHost } from "./helpers/fake-host";
 import { variables } from "./helpers/pool-input";
@@ -74,6 +77,23 @@ test.each([
   expect(await keep(host)).toMatchObject({ code: 0 });
   expect(await removal).toMatchObject(STOPPED);
   expect([specOf(host).Availability, specOf(host).Labels?.[LEAVING]]).toEqual(["active", undefined]);
+});
+
+test("a removal is ended even if it can no longer print, as after the end of its SSH session", async () => {
+  const host = swarmWith();
+  host.engine.specs.add("web", { on: ["web-0"] });
+  host.engine.specs.hangs = true;
+  host.engine.asks.answers.set("web-0", () => ({}));
+  // `grep` ends at the script's last message before its long wait, and so breaks the pipe.
+  const line = `${command("leave", "web-0", 200)} 2> >(grep --quiet 'more for its tasks'; exec <&-; : >"$FAKE/broken")`;
+  const removal = host.bash(["-c", line], input({ ...LEAVE, DRAIN_SECONDS: 10 ** 6 }));
+  await new Promise<void>(resolve =>
+    host.engine.when(/^GET/, () => (existsSync(host.path("broken")) ? resolve() : undefined)),
+  );
+
+  expect(await keepWorker(host)).toMatchObject({ code: 0 });
+  expect((await removal).code).not.toBe(0);
+  expect(specOf(host).Availability).toBe("active");
 });
 
 test("a later reconcile-pool.py ends the earlier one, which would undo its changes", async () => {

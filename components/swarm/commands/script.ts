@@ -145,6 +145,8 @@ export interface Inputs {
     readonly CLUSTER: string;
     readonly NAMES: readonly string[];
     readonly IS_PROTECTED: boolean;
+    readonly UNRECORDED?: readonly string[];
+    readonly DRAIN_SECONDS?: number;
   };
   readonly "record-data": {
     readonly CLUSTER: string;

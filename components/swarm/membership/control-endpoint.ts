@@ -29,30 +29,26 @@ export function pointToFirstManager(
   bootstrapped: pulumi.Output<Bootstrap>,
   managersReconciled: pulumi.CustomResource,
 ): ControlEndpoint {
-  const isManager = pulumi.output(stillIsManager(context, managersReconciled));
+  // An unfinished update may have demoted or removed a host from an earlier update. A new host joins as a manager.
+  const proofs = isFromEarlierUpdate(context).then(isOld => (isOld ? [managersReconciled] : []));
+  // A property that depends on the Command would make Pulumi replace the assignment together with that Command.
+  const isManager = pulumi.output(
+    proofs.then(async ([proof]) => (proof && (await wasSkipped(proof)) ? pulumi.unknown : true)),
+  );
+
   const firstHost = pulumi
     .all([hostOnceJoined(context, first, bootstrapped), isManager])
     .apply(([host]) => host);
   const readyHost = pulumi.all([firstHost, isFirstReady]).apply(([host]) => host);
-  return { firstHost, controlAddress: assignToFirstManager(context, readyHost) };
+  return { firstHost, controlAddress: assignToFirstManager(context, readyHost, proofs) };
 }
 
-/**
- * Resolves once the first manager has shown that it is a manager, if its host is from an earlier update. An unfinished update
- * may have demoted or removed that host. A new host needs no such wait, because it joins as a manager.
- *
- * The wait adds no dependency, and a preview does not wait, so that the preview knows that the control endpoint stays.
- */
-async function stillIsManager(
-  context: SwarmContext,
-  managersReconciled: pulumi.CustomResource,
-): Promise<unknown> {
+/** Returns whether the first manager's host existed before this update. */
+async function isFromEarlierUpdate(context: SwarmContext): Promise<boolean> {
   const { firstManager, args } = context;
   const identity = await known(firstManager.identity);
   const droplets = (await args.cluster?.found)?.last.droplets.values() ?? [];
-  const isFromEarlierUpdate =
-    [...droplets].some(({ id }) => id === identity) || (await hasJoined(context, firstManager));
-  return isFromEarlierUpdate && (await wasSkipped(managersReconciled)) ? pulumi.unknown : true;
+  return [...droplets].some(({ id }) => id === identity) || hasJoined(context, firstManager);
 }
 
 /**
@@ -87,6 +83,7 @@ function hostOnceJoined(
 function assignToFirstManager(
   { namePrefix, args, parent, isNew, firstManager }: SwarmContext,
   joinedHost: pulumi.Output<HostFacts>,
+  dependsOn: Promise<pulumi.Resource[]>,
 ): pulumi.Output<string> {
   const { reservedIp } = args;
   if (!reservedIp) return pulumi.output(args.controlAddress);
@@ -96,6 +93,7 @@ function assignToFirstManager(
   const dropletId = targetHost.apply(host => Number(host.dropletId));
   const assignment = assignReservedIp(name, reservedIp, dropletId, {
     parent,
+    dependsOn,
     deletedWith: reservedIp,
     aliases: [legacyUrn("reservedIpAssignment", name, parent)],
   });

@@ -13,10 +13,15 @@ import { relayWarnings, resultIn, stdoutOf } from "../commands/result";
 import { BOUNDS, type DiskReport, input, type Inputs } from "../commands/script";
 import { digest } from "../updates/software";
 import type { Member } from "./join";
+import { leaveSeconds } from "./leave";
+import { requireCheck, unrecordedDeletedFirst, unrecordedDeletedLast } from "./unrecorded";
+
+const UNRECORDED_TRIGGER = "unrecorded: ";
 
 /**
  * Stores `deleteData` and `deletionProtection` in the swarm, for the scripts that remove a node or a stack. They cannot be
  * passed directly: such a script runs when its Command is deleted, and so gets the inputs of an earlier `pulumi up`.
+ * The Command runs before any droplet with block volumes is replaced, so it also checks those that have no `leave`.
  */
 export function permitDeletion(
   context: SwarmContext,
@@ -25,24 +30,44 @@ export function permitDeletion(
 ): remote.Command {
   const { deleteData: NAMES = [], cluster } = context.args;
   const IS_PROTECTED = cluster?.isProtected ?? false;
-  return context.apply(
+  const { generation, timeouts } = context.settings;
+
+  const unrecorded = unrecordedDeletedFirst(context);
+  // This trigger keeps its value once the droplets are deleted, so that the next update has nothing to do.
+  const unrecordedTrigger = Promise.all([unrecorded, context.last]).then(([names, last]) =>
+    names.length > 0
+      ? [UNRECORDED_TRIGGER + names.join(" ")]
+      : (last.triggersOf(COMMAND_NAMES.protection) ?? []).filter(trigger =>
+          trigger.startsWith(UNRECORDED_TRIGGER),
+        ),
+  );
+
+  const command = context.apply(
     {
       name: COMMAND_NAMES.protection,
       script: "permit-deletion",
       about: "swarm",
       on: context.firstManager,
-      stdin: clusterId.apply(CLUSTER =>
-        input({ CLUSTER, NAMES, IS_PROTECTED } satisfies Inputs["permit-deletion"]),
+      stdin: pulumi.all([clusterId, unrecorded]).apply(([CLUSTER, UNRECORDED]) =>
+        input({
+          CLUSTER,
+          NAMES,
+          IS_PROTECTED,
+          ...(UNRECORDED.length > 0 && { UNRECORDED, DRAIN_SECONDS: timeouts.drain }),
+        } satisfies Inputs["permit-deletion"]),
       ),
-      seconds: 3 * BOUNDS.WAIT_SECONDS,
-      triggers: [
-        String(context.settings.generation),
+      seconds: leaveSeconds(timeouts),
+      triggers: unrecordedTrigger.then(more => [
+        String(generation),
         ...NAMES,
         ...(IS_PROTECTED ? ["deletionProtection: true"] : []),
-      ],
+        ...more,
+      ]),
     },
     { dependsOn: after },
   );
+  cluster?.onPermitted(pulumi.all([command.urn, requireCheck(unrecorded, command)]));
+  return command;
 }
 
 /**
@@ -58,6 +83,8 @@ export function saveDataLabels(
   const { settings, args } = context;
   const { deleteData = [], cluster } = args;
   const nodes = members.map(({ node }) => node);
+
+  const unrecorded = unrecordedDeletedLast(context);
 
   const nodeFacts = pulumi.all([
     clusterId,
@@ -98,7 +125,7 @@ export function saveDataLabels(
       // last `pulumi up`. Emptying the list would change the Command's input, and make it run again needlessly.
       GONE: gone.length > 0 ? gone : last.goneNodes,
       FORMER: dropletsToDelete(former, leaving, existingCluster),
-      UNRECORDED: existingCluster ? dropletsWithoutLeave(existingCluster, last.leaves, identities) : [],
+      UNRECORDED: await unrecorded,
       // LEGACY: nodes whose removal script comes from an older version, and does not check for data loss.
       UNGUARDED: leaving.filter(node => node.isUnguarded).map(node => node.nodeId),
     };
@@ -139,6 +166,7 @@ export function saveDataLabels(
     { dependsOn: after },
   );
 
+  requireCheck(unrecorded, command);
   relayWarnings(
     command,
     context.last.then(last => last.triggersOf(COMMAND_NAMES.placement)),
@@ -165,23 +193,6 @@ function dropletsToDelete(
     if (existingCluster && !existingCluster.isGone(identity))
       droplets[nodeId] = existingCluster.droplet(identity)?.name ?? name;
   return droplets;
-}
-
-/**
- * Returns the names of the droplets that this update deletes, and that have no `leave` Command. Such a droplet is a member
- * of the swarm if an update was interrupted during its join.
- *
- * @param identities - The IDs of the droplets that stay.
- */
-function dropletsWithoutLeave(
-  existingCluster: ExistingCluster,
-  leaves: readonly LastLeave[],
-  identities: readonly string[],
-): string[] {
-  const accountedFor = new Set([...identities, ...leaves.map(({ identity }) => identity)]);
-  return [...existingCluster.last.droplets.values()].flatMap(({ id = "", name = "" }) =>
-    accountedFor.has(id) || existingCluster.isGone(id) ? [] : name,
-  );
 }
 
 /**

@@ -69,6 +69,7 @@ function leaveNow(
         GENERATION: host.generation,
         NODE_ID: host.nodeId,
         DRAIN_SECONDS: timeouts.drain,
+        ...(host.formerName ? { FORMER_NAME: host.formerName } : {}),
         OWN_HOST: host.mayBeDeleted ? "may-be-deleted" : "kept",
       } satisfies Inputs["leave"]),
       seconds: leaveSeconds(timeouts),

@@ -2,12 +2,13 @@
 off without it, the node stays with its tasks."""
 
 import time
+from collections.abc import Collection
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Optional
 
 from client.inspect import inspect_nodes, inspect_quorum, inspect_swarm
-from data.former import record_safe_removal
+from data.former import record_safe_removal, refuse_unchecked
 from data.inventory import take_inventory
 from data.leaving import data_in_the_way, data_on_own_host, tied_services, volumes_of_global_services
 from data.pins import pin_services, start_anew
@@ -18,7 +19,8 @@ from drain.tasks import are_starting, await_report, left_worse_off, running_coun
 from images.sync import images_in_the_way
 from model.records import at_stake
 from shared.engine import Json
-from shared.progress import WAIT_SECONDS, fail, say, wait_until
+from shared.listing import hostname_of
+from shared.progress import WAIT_SECONDS, fail, retry, say, wait_until
 from shared.removal import demote, remove
 from shared.settings import MISSING_LABEL
 from shared.swarm import (
@@ -27,6 +29,7 @@ from shared.swarm import (
     find_node,
     is_manager,
     labels_of,
+    list_nodes,
     look_at_node,
     look_at_swarm,
     membership_lock,
@@ -176,6 +179,22 @@ class Departure:
         if node := find_node(self.who, self.node_id):
             label.require_drained(node["Spec"])
         record_safe_removal(self.who, self.node_id)
+
+
+def remove_nodes_of(
+    who: str,
+    droplets: Collection[str],
+    drain_seconds: int,
+    staying_ids: Collection[str] = (),
+    leaves_first: bool = False,
+) -> None:
+    """Checks and removes the nodes of droplets for which Pulumi does not run leave.py."""
+    for node in retry(who, list_nodes) if droplets else []:
+        hostname = hostname_of(node)
+        if hostname in droplets and node["ID"] not in staying_ids:
+            Departure(hostname, node, drain_seconds, leaves_first).run()
+            refuse_unchecked(hostname, node["ID"])
+            say(hostname, "left the swarm")
 
 
 def may_be_lost() -> bool:

@@ -8,9 +8,11 @@ import fcntl
 import os
 import signal
 import struct
+import sys
 import time
 from contextlib import suppress
 from pathlib import Path
+from typing import NoReturn
 from urllib.parse import quote
 
 from shared.progress import WAIT_SECONDS, fail, say
@@ -28,7 +30,14 @@ def replace_earlier_runs(who: str, work: str) -> None:
 
 def register_run(who: str, work: str) -> None:
     """Lets `end_runs` end this script. The script's `finally` blocks still run."""
-    signal.signal(signal.SIGUSR1, lambda *_: fail(who, "has stopped, because a later update has begun"))
+
+    def stop(*_: object) -> NoReturn:
+        # The SSH session has usually ended. The engine's client would catch the broken pipe, and go on.
+        with suppress(OSError):
+            say(who, "error: has stopped, because a later update has begun")
+        sys.exit(1)
+
+    signal.signal(signal.SIGUSR1, stop)
     # The lock lasts until the script exits.
     fcntl.lockf(os.open(lock_file(work), os.O_RDONLY | os.O_CREAT, 0o600), fcntl.LOCK_SH)
 

@@ -47,7 +47,8 @@ test("a third name must wait for an unfinished rename", async () => {
 
 test("after a finished rename, a new pool may have the former name", async () => {
   const world = renamed(await sharedCluster(WEB), "PrivateKey", "Droplet", "NodePool", "Command");
-  expect(await refusalOf(withPools({ app: { count: 1 }, web: { count: 1 } }), world)).toBe("none");
+  for (const count of [1, 0])
+    expect(await refusalOf(withPools({ app: { count }, web: { count: 1 } }), world)).toBe("none");
 });
 
 describe("an edit of the login", () => {
@@ -59,9 +60,9 @@ describe("an edit of the login", () => {
   const PORT = { ssh: { ...OWN.ssh, port: 2222, formerPort: 22 } };
 
   test.each<[string, Args, RegExp]>([
-    ["a key and a first manager", { ssh: keyOf(OTHER), ...NEW_MANAGER }, /First change only the SSH key/],
-    ["a user and a first manager", { ...USER, ...NEW_MANAGER }, /First change only `ssh.user`/],
-    ["a port and a removed worker", { ...PORT, ...NO_WORKER }, /replace web-0.*First change only `ssh.port`/],
+    ["a key and a first manager", { ssh: keyOf(OTHER), ...NEW_MANAGER }, /First restore the SSH key/],
+    ["a user and a first manager", { ...USER, ...NEW_MANAGER }, /First restore `ssh.user`/],
+    ["a port and a removed worker", { ...PORT, ...NO_WORKER }, /replace web-0.*First restore `ssh.port`/],
     ["a generated key", { ssh: undefined }, /would generate an SSH key that no droplet accepts/],
     ["a key and a removed worker", { ssh: keyOf(OTHER), ...NO_WORKER }, /^none$/],
     ["a port and a new worker", { ...PORT, workers: { web: { count: 2 } } }, /^none$/],
@@ -74,7 +75,7 @@ describe("an edit of the login", () => {
     expect(await refusalOf({ ...OWN, ...edit }, await sharedCluster(OWN))).toMatch(expected);
   });
 
-  test("comes second if a droplet is lost", async () => {
+  test("does not hang the recovery of a lost manager", async () => {
     const world = await sharedCluster(OWN);
     const droplets = dropletsOf(world).filter(({ name }) => !String(name).includes("manager"));
     const recovery = { ...OWN, ssh: keyOf(OTHER), swarm: { generation: 1 } };

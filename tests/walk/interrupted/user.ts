@@ -40,10 +40,6 @@ const ADVICE: readonly (readonly [RegExp, Remedy])[] = [
     (user, update) => user.apply(update.previous, update.config),
   ],
   [
-    /First change only the SSH key/,
-    (user, { config, previous }) => user.apply({ ...previous, ssh: config.ssh }, previous),
-  ],
-  [
     /First restore the SSH key/,
     (user, { config, previous }) => user.apply({ ...config, ssh: previous.ssh }, previous),
   ],

@@ -3,7 +3,7 @@ import * as assert from "node:assert/strict";
 
 import { ask } from "../../clients/account-api";
 import { asAsked } from "../../clients/asked";
-import { command } from "../../clients/commands";
+import { command, pulumi } from "../../clients/commands";
 import { members, wellFormed } from "../../clients/swarm";
 import { containerOf, hasFile, write } from "../../fixtures/data";
 import { authorize, newKeyPair } from "../../fixtures/login-keys";
@@ -131,12 +131,19 @@ async function interruptedScaleIn(world: World): Promise<void> {
   await world.up(SMALL);
 }
 
-/** The droplet has no `leave` Command, although it is a member and has data. */
+/** The droplet has no `leave` Command, although it is a member and has data on its own disk. */
 async function unrecordedJoin(world: World): Promise<void> {
   await world.ensure(SMALL);
+  const withExtra = (revision: string) => ({
+    ...SMALL,
+    workers: { ...SMALL.workers, extra: { count: 1, revision, volumes: { disk: { size: 1 } } } },
+  });
   const newcomer = async () => (await members(world)).find(({ hostname }) => hostname.includes("-extra-"));
-  const grown = { ...SMALL, workers: { ...SMALL.workers, extra: { count: 1 } }, cloudInit: HOLDS_JOIN };
-  await killedWhen(world, grown, async () => (await newcomer())?.state === "ready");
+  await killedWhen(
+    world,
+    { ...withExtra("a"), cloudInit: HOLDS_JOIN },
+    async () => (await newcomer())?.state === "ready",
+  );
   await world.driver.cancel();
 
   const { hostname } = (await newcomer()) ?? assert.fail();
@@ -145,11 +152,18 @@ async function unrecordedJoin(world: World): Promise<void> {
       "--mount source=notes,target=/data lab/workload:1 sleep 99999",
   );
   await write(world, "notes");
-  assert.match(await world.upFails(SMALL), /stays in the swarm, as it has data that would be lost/);
+
+  const refusal = /stays in the swarm, as it has data that would be lost/;
+  assert.match(await world.upFails(withExtra("b")), refusal);
+  assert.match(await world.upFails({ ...SMALL, deleteData: ["extra-0-disk"] }), refusal);
+  await assert.rejects(
+    pulumi(world, ["up", "--yes", "--skip-preview", "--continue-on-error"]),
+    /has not checked/,
+  );
   assert.equal((await containerOf(world, "notes")).hostname, hostname);
 
   await world.onControl("docker service rm notes");
-  await world.up({ ...SMALL, deleteData: ["notes"] });
+  await world.up({ ...SMALL, deleteData: ["extra-0-disk", "notes"] });
   assert.equal((await hostnames(world)).length, 2);
 }
 
@@ -178,10 +192,11 @@ async function newKeyAndNewManager(world: World): Promise<void> {
 
   assert.match(
     await world.upFails({ ...NEW_MANAGER, ssh }),
-    /nothing was changed\. First change only the SSH key/,
+    /nothing was changed\. First restore the SSH key/,
   );
   assert.deepEqual(await hostnames(world), before);
-  await world.up({ ...SMALL, ssh });
+  await world.up(NEW_MANAGER);
+  await authorize(world, ssh.publicKey);
   await world.up({ ...NEW_MANAGER, ssh });
   assert.match(await world.upFails(NEW_MANAGER), /would generate an SSH key that no droplet accepts/);
 }

@@ -1,0 +1,55 @@
+/**
+ * Finds the droplets that have no `leave` Command. Such a droplet is a member of the swarm if an update was interrupted during
+ * its join, so another Command must check the droplet before Pulumi deletes it.
+ */
+import * as pulumi from "@pulumi/pulumi";
+
+import { UserError } from "../../common/errors";
+import { known } from "../../common/run";
+import { wasSkipped } from "../../common/skipped";
+import { exportedResources } from "../../last-state/read";
+import type { SwarmContext } from "../commands/context";
+
+/** Returns the names of those droplets that Pulumi deletes at the end of this update. */
+export async function unrecordedDeletedLast(context: SwarmContext): Promise<string[]> {
+  const staying = new Set(await Promise.all(context.args.nodes.map(({ identity }) => known(identity))));
+  return namesOfUnrecorded(context, id => !staying.has(id));
+}
+
+/** Returns the names of those droplets that Pulumi deletes before it creates their replacements. */
+export async function unrecordedDeletedFirst(context: SwarmContext): Promise<string[]> {
+  const replaced = await context.args.cluster?.replacedFirst;
+  return namesOfUnrecorded(context, id => replaced?.includes(id) ?? false);
+}
+
+/**
+ * Returns an Output that fails if the Command which checks these droplets has not succeeded. With `--continue-on-error`,
+ * Pulumi would otherwise delete the droplets all the same.
+ */
+export function requireCheck(droplets: Promise<string[]>, check: pulumi.CustomResource): pulumi.Output<void> {
+  return pulumi.output(droplets).apply(async names => {
+    if (names.length > 0 && (await wasSkipped(check)))
+      throw new UserError(
+        `the swarm has not checked ${names.join(", ")} for data, so this update deletes nothing. Fix any other error, and run \`pulumi up\` without \`--target\` and \`--exclude\``,
+      );
+  });
+}
+
+async function namesOfUnrecorded(
+  context: SwarmContext,
+  isDeleted: (id: string) => boolean,
+): Promise<string[]> {
+  const existingCluster = await context.args.cluster?.found;
+  const { leaves } = await context.last;
+  if (!existingCluster || existingCluster.last.droplets.size === 0) return [];
+
+  const { droplets, tag = "" } = existingCluster.last;
+  const recorded = new Set(leaves.map(({ identity }) => identity));
+  const pending = (await exportedResources())
+    .filter(resource => resource.delete && resource.urn.includes(":NodePool$"))
+    .flatMap(({ id = "" }) => existingCluster.droplet(id) ?? [])
+    .filter(({ tags }) => tags.includes(tag));
+  return [...droplets.values(), ...pending].flatMap(({ id = "", name = "" }) =>
+    isDeleted(id) && !recorded.has(id) && !existingCluster.isGone(id) ? name : [],
+  );
+}
