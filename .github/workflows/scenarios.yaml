@@ -48,6 +48,8 @@ jobs:
         include:
           - name: walk
             command: npm run walk -- --seed "$SEED" --steps 50 --shrink-minutes 15
+          - name: interrupted walk
+            command: npm run walk -- --interrupted --seed "$SEED" --steps 20 --length 5 --shrink-minutes 15
           - name: edits
             command: npm run edits -- --seed "$SEED" --seeds 5 --steps 50 --shrink-minutes 5
           - name: damage

@@ -95,7 +95,10 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
   "tests/README.md": {
     Scenarios: ["CI runs it"],
     "Repeat a failure": ["it needs a failure"],
-    "Random walks": ["one of the scenarios is a walk"],
+    "Random walks": [
+      "one of the scenarios is a walk",
+      "it takes two hours, and the nightly workflow runs a part of it",
+    ],
     "Random damage": ["these commands run a scenario"],
     "Random damage to a bucket": ["CI runs its first seeds"],
     "Random edits": ["one of the scenarios is a short run"],

@@ -4,7 +4,8 @@ import { ExistingCluster } from "../../components/account/existing-cluster";
 import { clusterIn } from "../../components/last-state/cluster";
 import { byUrn, type Exported, LastState } from "../../components/last-state/state";
 import { defaultImageOf } from "../../components/nodes/default-image";
-import { keptStates } from "./kept-state";
+import { keptStates, versionOf } from "./kept-state";
+import { isBefore } from "./released-program";
 
 function imagesOf(resources: readonly Exported[]): string[] {
   const last = clusterIn(new LastState(byUrn(resources)), "swarm");
@@ -12,7 +13,8 @@ function imagesOf(resources: readonly Exported[]): string[] {
   return ["manager", "worker", "new"].map(name => defaultImageOf({ name, nodes: [] }, found));
 }
 
-test.each(keptStates())(
+// Since 0.13.0, a pool stores its default image.
+test.each(keptStates().filter(([title]) => isBefore(versionOf(title), "0.13.0")))(
   "the pools of %s keep Ubuntu, even without droplets, and a new pool gets Debian",
   (_, kept) => {
     const { resources } = kept.state.deployment as { resources: Exported[] };

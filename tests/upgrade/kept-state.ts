@@ -7,7 +7,7 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import type { Deployment } from "@pulumi/pulumi/automation";
 
 import type { StackConfig } from "../../lab/drivers";
-import { commitOf, RELEASED } from "./released-program";
+import { commitOf, RELEASED, type Version } from "./released-program";
 
 /** The stack's name, which is part of every URN. */
 export const KEPT_STACK = "lab";
@@ -60,3 +60,6 @@ export function toKeep(kept: KeptState): Buffer {
   });
   return gzipSync(harmless, { level: 9 });
 }
+
+/** Returns the version in a title that `keptStates` returns. */
+export const versionOf = (title: string): Version => title.replace(/-.*/, "") as Version;

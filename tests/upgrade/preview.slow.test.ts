@@ -8,8 +8,8 @@ import { CLUSTER } from "../../lab/drivers/cli";
 import { needing } from "../needs";
 import { withEditedScripts } from "./edited-scripts";
 import { onKeptState, type Resource } from "./kept-stack";
-import { type KeptState, keptStates } from "./kept-state";
-import { isBefore, programFor, type Version } from "./released-program";
+import { type KeptState, keptStates, versionOf } from "./kept-state";
+import { isBefore, programFor } from "./released-program";
 
 const test = needing("pulumi");
 
@@ -33,8 +33,9 @@ const TIMERS = [...NODES, "db-0"].flatMap(node =>
 /** The copies of the scripts, which each version replaces. */
 const COPIES = MANAGERS.map(node => `${node}-scripts`);
 
-/** The upgrade gives the proxy new flags, as the changelog says. It deploys no other stack. */
+/** The upgrade to 0.13.0 gives the proxy new flags, as the changelog says. It deploys no other stack. */
 const PROXY = ["ingress-stack-deploy", "ingress-stack-scripts"];
+const getsNewProxy = (title: string) => isBefore(versionOf(title), "0.13.0");
 /** It records that deployment in the state. */
 const PROXY_MOUNTS = "ingress-stack-mounts";
 /** It is updated in place, for its timeout and the PROXY protocol, and keeps its address. */
@@ -101,10 +102,12 @@ function nameOf(urn: string): string {
   return kind.startsWith("digitalocean:") ? `${kind.split(":").at(-1) ?? ""} ${name}` : name;
 }
 
-describe.each(keptStates())("the cluster of %s", (_, kept) => {
+describe.each(keptStates())("the cluster of %s", (title, kept) => {
   test("is taken over: nothing is replaced, and no node joins again", async () => {
     const { same = [], update = [], create = [], delete: gone = [], ...others } = await preview(kept);
-    const proxy = resources.map(({ urn }) => nameOf(urn)).filter(name => PROXY.includes(name));
+    const proxy = resources
+      .map(({ urn }) => nameOf(urn))
+      .filter(name => getsNewProxy(title) && PROXY.includes(name));
     const timers = "digitalocean-swarm:volumeBackups" in kept.config ? TIMERS : [];
     expect(Object.values(others).flat()).toEqual(expect.arrayContaining(proxy));
     expect([...RUNS_ANEW, ...timers, ...COPIES, ...proxy]).toEqual(
@@ -129,8 +132,6 @@ describe.each(keptStates())("the cluster of %s", (_, kept) => {
   });
 });
 
-const versionOf = (title: string) => title.replace(/-.*/, "") as Version;
-
 /** The states of 0.9.0 and of later releases. Their upgrade may only change the scripts, and deploy the proxy. */
 const RECENT_STATES = keptStates().filter(([title]) => !isBefore(versionOf(title), "0.9.0"));
 
@@ -148,14 +149,14 @@ describe.each(RECENT_STATES)("the cluster of %s", (title, kept) => {
     const timers = named(/-\d-(alerts|backup-timer)$/);
     // Up to 0.11.0, the join tokens in the state may be outdated, so they are read again.
     const tokens = isBefore(versionOf(title), "0.12.0") ? named(/^read-tokens$/) : [];
-    const proxy = named(/^ingress-stack-(deploy|scripts)$/);
+    const proxy = getsNewProxy(title) ? named(/^ingress-stack-(deploy|scripts)$/) : [];
     const replaced = [...timers, ...named(/^manager-\d-scripts$/), ...tokens, ...proxy].sort();
     const copiesOnWorkers = named(/^(worker|db)-\d-scripts$/);
     const updated = named(
       /^manager-\d-(backup|docker-api)$/,
       /-\d-leave$/,
       /-stack-(scripts|remove-\w+)$/,
-      /^ingress-stack-mounts$/,
+      ...(getsNewProxy(title) ? [/^ingress-stack-mounts$/] : []),
     ).filter(name => !proxy.includes(name));
 
     expect(steps).toEqual({

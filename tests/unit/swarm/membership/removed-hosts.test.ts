@@ -43,6 +43,11 @@ async function up(nodes: SwarmNodeArgs[], { last, printed = "removed", more, ...
 
 const inputOf = (world: Recording) => JSON.parse(String(world.get("rack-b-leave").inputs.stdin)) as object;
 
+test("the removal of a host knows its former name, because the rename may be unfinished", async () => {
+  const world = await up([A], { last: await up([A, { ...B, formerName: "old" }]) });
+  expect(inputOf(world)).toMatchObject({ former_name: "old" });
+});
+
 test("a removed host is cleaned after the managers have removed it, with today's login", async () => {
   const world = await up([A], { last: await up([A, B]) });
 
