@@ -1,8 +1,8 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
-import { newResourceRetries } from "../account/retries";
 import type { ExistingCluster } from "../account/existing-cluster";
+import { newResourceRetries } from "../account/retries";
 import { map } from "../common/reader";
 import { known } from "../common/run";
 import { adviceOf } from "../last-state/advice";

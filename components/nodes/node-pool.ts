@@ -1,9 +1,9 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
-import { newResourceRetries } from "../account/retries";
 import * as tls from "@pulumi/tls";
 
 import type { ExistingCluster } from "../account/existing-cluster";
+import { newResourceRetries } from "../account/retries";
 import { UserError } from "../common/errors";
 import { known } from "../common/run";
 import { ifCreated } from "../common/skipped";

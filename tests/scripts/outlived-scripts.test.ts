@@ -8,7 +8,10 @@ import { variables } from "./helpers/pool-input";
 
 const LEAVING = "digitalocean-swarm.leaving";
 const LEAVE = { CLUSTER: "the-cluster", GENERATION: 0, NODE_ID: "web-0", DRAIN_SECONDS: 15 };
-const STOPPED = { code: 1, stderr: expect.stringContaining("has stopped, because a later update has begun") };
+const STOPPED = {
+  code: 1,
+  stderr: expect.stringContaining("has stopped, because a later update has begun") as string,
+};
 
 const specOf = ({ engine }: FakeHost) => engine.node("web-0").Spec;
 const keepWorker = (host: FakeHost, more: object = {}) =>

@@ -4,8 +4,8 @@ import { createHash } from "node:crypto";
 import * as digitalocean from "@pulumi/digitalocean";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { newResourceRetries } from "../../account/retries";
 import { isTokenExpired } from "../../account/account";
+import { newResourceRetries } from "../../account/retries";
 import { reasonOf } from "../../common/errors";
 import { log } from "../../common/log";
 import { lastCertificate } from "../../last-state/ingress";

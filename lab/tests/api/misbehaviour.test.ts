@@ -131,7 +131,7 @@ test.each(["keyLagMs", "newKeyLagMs"])("with %s, a droplet with a new SSH key is
 
   expect(await lab.post("/v2/droplets", { ...droplet, ssh_keys: [body.ssh_key.id] })).toMatchObject({
     status: 422,
-    body: { message: expect.stringContaining("invalid key identifiers") },
+    body: { message: expect.stringContaining("invalid key identifiers") as string },
   });
   expect((await lab.post("/v2/droplets", droplet)).status).toBe(202);
 });
@@ -155,7 +155,7 @@ test("a new tag, VPC or volume is refused in the request for another resource", 
   ];
   expect(responses).toMatchObject([
     { status: 422, body: { message: "tag web does not exist" } },
-    { status: 422, body: { message: expect.stringContaining("invalid VPC") } },
+    { status: 422, body: { message: expect.stringContaining("invalid VPC") as string } },
     { status: 404 },
   ]);
 });

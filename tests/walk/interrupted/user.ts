@@ -53,7 +53,12 @@ const ADVICE: readonly (readonly [RegExp, Remedy])[] = [
     /allow that with: `deleteData: (\[.*\])`/,
     (user, _, [, names = ""]) => user.giveUp(...(JSON.parse(names) as string[])),
   ],
-  [/[Ss]et swarm\.reconcile to another value/, user => void user.reconciles++],
+  [
+    /[Ss]et swarm\.reconcile to another value/,
+    user => {
+      user.reconciles++;
+    },
+  ],
   [
     /[Rr]un [`']pulumi up --refresh/,
     (_, update) => {

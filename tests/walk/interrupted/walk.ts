@@ -104,7 +104,10 @@ async function endEarly(user: User, config: Config, ending: Ending, delayMs: num
   const onOutput = (text: string) => {
     if (STEPS[step].test(text)) timer ??= setTimeout(() => stop.abort(), delayMs);
     // An update that has failed by itself is repeated, and the repetition is interrupted instead.
-    if (/^Duration: /m.test(text)) timer = void clearTimeout(timer);
+    if (/^Duration: /m.test(text)) {
+      clearTimeout(timer);
+      timer = undefined;
+    }
   };
   const options = { onOutput, [way === "Ctrl-C" ? "interrupt" : "kill"]: stop.signal };
   await user.apply(config, applied, options, () => stop.signal.aborted);

@@ -9,7 +9,6 @@ import { containerOf, hasFile, write } from "../../fixtures/data";
 import { authorize, newKeyPair } from "../../fixtures/login-keys";
 import { stacks, withStacks } from "../../fixtures/with-stacks";
 import { say } from "../../runner/make-world";
-import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { HOLDS_JOIN, killedWhen } from "./kills";
 
@@ -40,7 +39,7 @@ const CASES: Readonly<Record<string, (world: World) => Promise<void>>> = {
   "new-key-and-new-manager": newKeyAndNewManager,
 };
 
-export const REVERTS: Scenario = withStacks(
+export const REVERTS = withStacks(
   "reverts: no droplet is deleted on a guess, and a failed update can be repeated or reverted",
   async world => {
     for (const [name, run] of world.selection.cases(CASES)) {
