@@ -73,7 +73,9 @@ export const FAULTS: readonly Scenario[] = [
       const log = await world.upFails({ ...GROWN, swarm: { reconcile: "broken-into" } });
       assert.match(log, /worker-2: error: has the node ID of worker-1/);
       const config = { ...BASE, swarm: { reconcile: "broken-into" } };
-      await world.up(config);
+      // The swarm cannot check the droplet under another node's ID.
+      assert.match(await world.upFails(config), new RegExp(`${impostor.hostname} may have data`));
+      await world.up({ ...config, deleteData: [impostor.hostname] });
       assert.equal(world.node("worker-1").nodeId, victim.nodeId);
     },
     { from: REJOINED },
