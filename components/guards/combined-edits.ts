@@ -15,7 +15,7 @@ import type { Wanted } from "./wanted";
 export async function refuseCombinedEdits(
   wanted: Wanted,
   existingCluster: ExistingCluster,
-  { leaves }: LastSwarm,
+  { leaves, generations }: LastSwarm,
 ): Promise<void> {
   const kept = wanted.nodes.map(node => keptDropletOf(node, existingCluster));
   refuseGeneratedKey(
@@ -33,7 +33,8 @@ export async function refuseCombinedEdits(
   };
 
   const isOldFirstRemoved = !kept.includes(oldFirstId) && existingCluster.droplet(oldFirstId) !== undefined;
-  if (wanted.network.controlEndpoint === ControlEndpoint.FirstManager && isOldFirstRemoved)
+  const isRecovery = !generations.includes(wanted.swarm.generation);
+  if (wanted.network.controlEndpoint === ControlEndpoint.FirstManager && isOldFirstRemoved && !isRecovery)
     refuse(
       `this update would remove or replace ${oldFirst?.name}, whose address is the control endpoint`,
       'Undo that edit. To replace the first manager, move to a cluster with `controlEndpoint: reservedIp`: see "What cannot change" in docs/operate.md',

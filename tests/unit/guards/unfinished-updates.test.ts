@@ -90,6 +90,8 @@ test("a manager whose own address is the control endpoint is not replaced", asyn
     /would remove or replace manager-0, whose address is the control endpoint/,
   );
   expect(await refusalOf({ ...args, workers: {} }, world)).toBe("none");
+  const recovery = { managers: { count: 1, revision: "b" }, swarm: { generation: 1 } };
+  expect(await refusalOf({ ...args, ...recovery }, world)).toBe("none");
 });
 
 test.each<[string, object, boolean]>([

@@ -4,7 +4,7 @@ import * as assert from "node:assert/strict";
 import { RunFailed, type UpOptions } from "../../../lab/drivers";
 import { ask } from "../../e2e/clients/account-api";
 import { startCommand } from "../../e2e/clients/commands";
-import { authorize, type KeyPair } from "../../e2e/fixtures/login-keys";
+import { authorize } from "../../e2e/fixtures/login-keys";
 import { say } from "../../e2e/runner/make-world";
 import type { World } from "../../e2e/runner/world";
 import { dataOf, REFUSED, UNSEEN } from "../data";
@@ -21,6 +21,13 @@ interface Update {
   readonly previous: Config;
 }
 
+/** How the walk ends an update. */
+export interface EarlyEnd {
+  readonly options?: UpOptions;
+  /** Returns whether an update has failed because the walk has ended it. */
+  hasEnded(log: string): boolean;
+}
+
 type Remedy = (user: User, update: Update, match: string[]) => Promise<void> | void;
 
 /** The first advice that an error has applies. */
@@ -35,13 +42,11 @@ const ADVICE: readonly (readonly [RegExp, Remedy])[] = [
       update.config = { ...update.config, workers: { ...workers, [name]: { ...pool, formerName } } };
     },
   ],
-  [
-    /restore that update's edit|First restore the edit/,
-    (user, update) => user.apply(update.previous, update.config),
-  ],
+  [/restore that update's edit|First restore the edit/, (user, update) => user.apply(update.previous)],
   [
     /First restore the SSH key/,
-    (user, { config, previous }) => user.apply({ ...config, ssh: previous.ssh }, previous),
+    (user, { config, previous }) =>
+      user.apply({ ...config, ssh: (previous.ssh === config.ssh ? user.applied : previous).ssh }),
   ],
   [
     /Restore the settings of your own key/,
@@ -97,31 +102,38 @@ export class User {
   public printed = "";
   public reconciles = 0;
   private deleteData: string[] = [];
-  private key?: KeyPair;
+  /** The configuration of the last update, which may have failed. */
+  private attempted: Config;
+  private ending?: EarlyEnd;
 
   public constructor(
     public readonly world: World,
     start: Config,
   ) {
-    this.applied = start;
+    this.applied = this.attempted = start;
   }
 
-  /**
-   * Runs updates until one succeeds.
-   *
-   * @param previous - The configuration of the update that came before, which may have failed.
-   * @param isMeant - Returns whether an update has failed because the walk has ended it. Nothing is repeated then.
-   */
-  public async apply(
-    config: Config,
-    previous: Config,
-    options: UpOptions = {},
-    isMeant: (log: string) => boolean = () => false,
-  ): Promise<void> {
-    const update: Update = { config, previous };
+  /** Runs updates until one succeeds, or until the walk ends an update. Returns whether the walk has done that. */
+  public async applyUntil(config: Config, ending: EarlyEnd): Promise<boolean> {
+    this.ending = ending;
+    try {
+      await this.apply(config);
+      return false;
+    } catch (error) {
+      if (error instanceof RunFailed && ending.hasEnded(error.log)) return true;
+      throw error;
+    } finally {
+      this.ending = undefined;
+    }
+  }
+
+  /** Runs updates until one succeeds. */
+  public async apply(config: Config): Promise<void> {
+    const update: Update = { config, previous: this.attempted };
     for (let errors = 0; ; errors++) {
-      const failure = await this.up(update, options);
-      if (!failure || isMeant(failure.log)) return;
+      const failure = await this.up(update);
+      if (!failure) return;
+      if (this.ending?.hasEnded(failure.log)) throw failure;
 
       assert.doesNotMatch(failure.log, /quorum is lost/, "a lost quorum is reported");
       const advice = ADVICE.find(([pattern]) => pattern.test(failure.log));
@@ -156,10 +168,11 @@ export class User {
     });
   }
 
-  private async up({ config, refresh }: Update, options: UpOptions): Promise<RunFailed | undefined> {
+  private async up({ config, refresh }: Update): Promise<RunFailed | undefined> {
     // docs/recipes.md says to add a key to every node before Pulumi uses it.
-    if (config.ssh && config.ssh !== this.key) await authorize(this.world, config.ssh.publicKey);
-    this.key = config.ssh;
+    if (config.ssh && config.ssh !== this.attempted.ssh) await authorize(this.world, config.ssh.publicKey);
+    this.attempted = config;
+    const { options = {} } = this.ending ?? {};
 
     const onOutput = (text: string) => {
       this.printed += text;

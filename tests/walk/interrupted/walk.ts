@@ -34,7 +34,7 @@ export async function walkInterrupted(
 
   await perform(`create a cluster with ${managers === 1 ? "one manager" : "three managers"}`, async () => {
     if (world.hasRun) await world.destroy();
-    await user.apply(user.applied, user.applied);
+    await user.apply(user.applied);
     await beginData(world);
     await world.inside(world.node("db-0"), `echo orders >${BLOCK_FILE}; sync`);
   });
@@ -66,8 +66,8 @@ async function runSequence(user: User, text: string, seed: number): Promise<void
   user.printed = "";
   const edited = edit.apply(before);
   await endEarly(user, edited, ending, draw(3000, seed, text, "delay"));
-  if (reaction === "repeat") await user.apply(edited, before);
-  else await user.apply(reaction === "revert" ? before : reaction.apply(edited), edited);
+  if (reaction === "repeat") await user.apply(edited);
+  else await user.apply(reaction === "revert" ? before : reaction.apply(edited));
 
   await check(user, clusterId);
   await awaitScripts(world);
@@ -84,17 +84,17 @@ async function shrink(user: User, managers: number, workers: number): Promise<vo
     () => ({ count: workers }),
   );
   if (isDeepStrictEqual(small, applied)) return;
-  await user.apply(small, applied);
+  await user.apply(small);
   await check(user);
 }
 
 /** @param delayMs - The time between the start of the ending's step and the interruption. */
 async function endEarly(user: User, config: Config, ending: Ending, delayMs: number): Promise<void> {
-  const { world, applied } = user;
+  const { world } = user;
   const [way, step] = ending.split(" when ") as [string, Step?];
   if (!step) {
     await world.lab.setFault(API_FAULTS[way as ApiFault]);
-    await user.apply(config, applied, {}, log => log.includes("The lab was told to fail"));
+    await user.applyUntil(config, { hasEnded: log => log.includes("The lab was told to fail") });
     return world.lab.clearFaults();
   }
 
@@ -110,11 +110,11 @@ async function endEarly(user: User, config: Config, ending: Ending, delayMs: num
     }
   };
   const options = { onOutput, [way === "Ctrl-C" ? "interrupt" : "kill"]: stop.signal };
-  await user.apply(config, applied, options, () => stop.signal.aborted);
+  const wasEnded = await user.applyUntil(config, { options, hasEnded: () => stop.signal.aborted });
   clearTimeout(timer);
 
   if (stop.signal.aborted) await world.driver.cancel();
-  else say("     the update has ended before that step");
+  if (!wasEnded) say("     the update has ended before that step");
 }
 
 /** Waits until the scripts that have outlived their update have ended, so that they have done all that they do. */
