@@ -1,5 +1,5 @@
 /**
- * Refuses the edits after which a login would fail. Above all, Pulumi deletes a node's `leave` Command with the login that the
+ * Refuses the edits with which a node could not be removed. Pulumi deletes a node's `leave` Command with the login that the
  * previous update has stored, so that login must still lead to another manager at the end of this update.
  */
 import type { ExistingCluster } from "../account/existing-cluster";
@@ -18,11 +18,6 @@ export async function refuseCombinedEdits(
   { leaves, generations }: LastSwarm,
 ): Promise<void> {
   const kept = wanted.nodes.map(node => keptDropletOf(node, existingCluster));
-  refuseGeneratedKey(
-    wanted,
-    existingCluster,
-    leaves.filter(({ identity }) => kept.includes(identity)),
-  );
   const departing = leaves.filter(({ identity }) => !kept.includes(identity));
   if (departing.length === 0) return;
 
@@ -48,19 +43,6 @@ export async function refuseCombinedEdits(
     `one update cannot both change ${changed} and remove or replace ${nodes}, because the removal uses the previous login`,
     `First restore ${changed}, and run \`pulumi up\` with the other edits. Then set up the new login on any new droplet by hand, and change ${changed} in a second update`,
   );
-}
-
-/** Refuses to go back from the user's own SSH key once Pulumi has deleted the generated key. No droplet would have its successor. */
-function refuseGeneratedKey(
-  { errorPrefix, args }: Wanted,
-  { cluster, last }: ExistingCluster,
-  staying: readonly LastLeave[],
-): void {
-  const getsNewKey = args.ssh?.privateKey === undefined && !last.keys.has(`${cluster}-ssh`);
-  if (getsNewKey && staying.some(({ login }) => login.privateKey !== undefined))
-    throw new UserError(
-      `${errorPrefix}: without \`ssh.privateKey\`, this update would generate an SSH key that no droplet accepts, so nothing was changed. Restore the settings of your own key`,
-    );
 }
 
 /**

@@ -26,6 +26,7 @@ import { type CheckedVolumes, checkVolumes } from "./lost-volumes";
 import { checkNewDroplets } from "./new-droplets";
 import { noteNewToken } from "./new-token";
 import { refuseLostNames } from "./renamed-pools";
+import { refuseRevertedKey } from "./reverted-key";
 import { refuseNewerState } from "./state-format";
 import { warnOfUnknownDroplets } from "./unknown-droplets";
 import type { Wanted } from "./wanted";
@@ -65,6 +66,7 @@ export async function runPreflightChecks(
   await refuseToDropImages(name, wanted);
   checkManagers(wanted, existingCluster, swarm);
   refuseLostNames(wanted, existingCluster);
+  await refuseRevertedKey(wanted, existingCluster, swarm);
   await refuseCombinedEdits(wanted, existingCluster, swarm);
   await refuseToCutEncryptedNetworks(wanted, swarm);
 

@@ -83,6 +83,17 @@ export async function exportedResources(): Promise<readonly Exported[]> {
   return (await encryptedState().catch((): ExportedState => ({}))).resources ?? [];
 }
 
+/** Returns the account's SSH keys with this resource name that were replaced, and that a failed `pulumi up` has not deleted. */
+export async function pendingKeys(
+  name: string,
+): Promise<{ readonly id?: string; readonly publicKey: unknown }[]> {
+  // A new cluster needs no export.
+  if ((await lastState()).all("SshKey").length === 0) return [];
+  return (await exportedResources())
+    .filter(resource => resource.delete && resource.urn.endsWith(`:SshKey::${name}`))
+    .map(({ id, inputs }) => ({ id, publicKey: inputs?.publicKey }));
+}
+
 /** Returns whether any resource has this ID, even one that was replaced, and is not deleted yet. */
 export async function isInState(id: string): Promise<boolean> {
   return (await lastState()).hasId(id) || (await exportedResources()).some(resource => resource.id === id);

@@ -99,6 +99,13 @@ test("a removal is ended even if it can no longer print, as after the end of its
   expect(specOf(host).Availability).toBe("active");
 });
 
+test("a repeated removal leaves the node drained, so that the earlier removal does not give up", async () => {
+  const labels = { [LEAVING]: '{"id": "earlier", "availability": "active"}' };
+  const host = swarmWith({ "web-0": { Availability: "drain", labels } });
+  expect(await host.run("leave", LEAVE)).toMatchObject({ code: 0 });
+  expect(host.engine.changes.join()).not.toContain("pause");
+});
+
 test("a later reconcile-pool.py ends the earlier one, which would undo its changes", async () => {
   const host = await swarmWith().heldLock();
   addNode(host, "web-9", { State: "down" });

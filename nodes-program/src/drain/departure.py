@@ -59,8 +59,8 @@ class Departure:
         began = time.time()
         label = LeavingLabel(self.who, self.node)
         self.check_files(label)
-        # Tasks of other leaving nodes must not move here.
-        if label.noted["availability"] == "active":
+        # Tasks of other leaving nodes must not move here. An interrupted removal may have drained the node.
+        if self.node["Spec"]["Availability"] == "active":
             label.set_availability("pause")
         if is_manager(self.node):
             wait_until(self.who, WAIT_SECONDS, "unreachable managers to leave first", self.is_spare)

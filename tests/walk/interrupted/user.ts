@@ -65,6 +65,13 @@ const ADVICE: readonly (readonly [RegExp, Remedy])[] = [
     },
   ],
   [
+    /doctl compute ssh-key delete (\d+)/,
+    async ({ world }, update, [, id]) => {
+      await ask(world, "DELETE", `account/keys/${id}`);
+      update.refresh = true;
+    },
+  ],
+  [
     /[Rr]un [`']pulumi up --refresh/,
     (_, update) => {
       update.refresh = true;
@@ -92,7 +99,6 @@ const ADVICE: readonly (readonly [RegExp, Remedy])[] = [
     },
   ],
   [/Invalid volume allocations|is attached to the droplet/, user => user.deleteOrphans()],
-  [/To remove the node, run 'pulumi up' again/, () => undefined],
 ];
 
 export class User {

@@ -36,6 +36,7 @@ const CASES: Readonly<Record<string, (world: World) => Promise<void>>> = {
   "reverted-rename": revertedRename,
   "unrecorded-join": unrecordedJoin,
   "reverted-manager-replacement": revertedManagerReplacement,
+  "reverted-key": revertedKey,
   "new-key-and-new-manager": newKeyAndNewManager,
 };
 
@@ -181,6 +182,20 @@ async function revertedManagerReplacement(world: World): Promise<void> {
   // A repair is the other way back. It must ask the new manager, which is the leader.
   await world.up({ ...SMALL, swarm: { reconcile: "1" } });
   assert.equal(await world.onControl("hostname"), old.hostname);
+}
+
+async function revertedKey(world: World): Promise<void> {
+  await world.ensure(SMALL);
+  const ssh = newKeyPair();
+  await authorize(world, ssh.publicKey);
+  await world.lab.setFault({ method: "POST", path: "^/v2/droplets$", status: 422 });
+  await world.upFails({ ...SMALL, ssh, workers: { web: { count: 2 } } });
+
+  const [, id] =
+    /doctl compute ssh-key delete (\d+)/.exec(await world.upFails(SMALL)) ?? assert.fail("no advice");
+  await ask(world, "DELETE", `account/keys/${id}`);
+  await world.up(SMALL, { refresh: true });
+  await world.unchanged(SMALL);
 }
 
 async function newKeyAndNewManager(world: World): Promise<void> {
