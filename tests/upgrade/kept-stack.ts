@@ -73,6 +73,8 @@ const NO_TRIGGERS = [
   "origin",
   "was_deployed",
   "hazards",
+  "earlier_hazards",
+  "readiness_check",
   "env_sources",
 ];
 /** The contents of a stack's configs, or their versions. No kept stack has secrets. */

@@ -82,8 +82,6 @@ async function preview(kept: KeptState, folder?: string): Promise<Record<string,
     driver.preview(config, { env }),
   );
   expect(log).not.toContain("this release");
-  // Each cluster with an ingress has a single manager.
-  expect(log.includes("the proxy restarts")).toBe("digitalocean-swarm:ingress" in kept.config);
 
   const names: Record<string, string[]> = {};
   // Another build of a provider records another version of its framework.
@@ -92,6 +90,8 @@ async function preview(kept: KeptState, folder?: string): Promise<Record<string,
   );
   for (const { op, urn } of relevant) (names[op] ??= []).push(nameOf(urn));
   for (const found of Object.values(names)) found.sort();
+  // Each cluster with an ingress has a single manager.
+  expect(log.includes("the proxy restarts")).toBe(names.replace?.includes("ingress-stack-deploy") ?? false);
   return names;
 }
 

@@ -65,7 +65,7 @@ async function runSequence(user: User, text: string, seed: number): Promise<void
 
   user.printed = "";
   const edited = edit.apply(before);
-  await endEarly(user, edited, ending, draw(3000, seed, text, "delay"));
+  await endEarly(user, edited, ending, draw(1000, seed, text, "delay"));
   if (reaction === "repeat") await user.apply(edited);
   else await user.apply(reaction === "revert" ? before : reaction.apply(edited));
 
