@@ -50,10 +50,11 @@ def main(
     pool = Pool(node, role, reconcile, roster)
     replace_earlier_runs(node, f"reconcile {role} {node}")
     swarm = require_manager_of(node, cluster)
-    call_off_removals(node, pool.nodes)
     if role == "manager":
         refuse_other_ports(node, swarm, listen_port, data_path_port)
     pool.wait_until_ready(ready_seconds, cluster)
+    if call_off_removals(node, pool.seen.values()):
+        pool.wait_until_ready(ready_seconds, cluster)
     # `others` is from before these checks: a host that is just joining has joined when remove_nameless runs.
     others = pool.others
     if role == "manager":

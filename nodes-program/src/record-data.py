@@ -48,9 +48,9 @@ from model.swarm import Node, titles
 from shared.earlier_runs import replace_earlier_runs
 from shared.engine import Json
 from shared.leftovers import take_out
-from shared.progress import WAIT_SECONDS, fail, run_step, say, wait_until
+from shared.progress import WAIT_SECONDS, fail, retry, run_step, say, wait_until
 from shared.settings import label_swarm
-from shared.swarm import require_manager_of
+from shared.swarm import list_nodes, require_manager_of
 
 BACKUPS_ADVICE = "To look for a backup to restore, run `digitalocean-swarm volumes backups`"
 # The nodes that have just turned out to lack their data, by the name of the volume or path.
@@ -77,7 +77,7 @@ def main(
     """
     replace_earlier_runs(node, "record-data")
     require_manager_of(node, cluster)
-    call_off_removals(node, members)
+    call_off_removals(node, [listed for listed in retry(node, list_nodes) if listed["ID"] in members])
     share_images(node)
 
     inventory = Inventory(node, inspect_swarm(node))

@@ -145,7 +145,7 @@ describe("refusals", () => {
 
   test("a node is not called unknown if the swarm cannot list its nodes", async () => {
     const host = new FakeHost().manager().node("w", { State: "down" });
-    host.engine.when(/^GET \/nodes/, times => (times > 1 ? NO_LEADER : undefined));
+    host.engine.when(/^GET \/nodes/, () => NO_LEADER);
     const { code, stderr } = await host.run("reconcile-pool", variables("worker", roster({ nodeId: "w" })));
     expect(code).toBe(1);
     expect(stderr).toMatch(

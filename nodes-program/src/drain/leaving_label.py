@@ -6,19 +6,18 @@ calls the removal off, even if the removal's script runs on another manager.
 
 import json
 import os
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Iterable
 from typing import NoReturn
 
 from shared.earlier_runs import end_runs
 from shared.engine import EngineError, Json
-from shared.progress import fail, retry, say
+from shared.progress import fail, say
 from shared.swarm import (
     LEAVING_LABEL,
     change_node,
     find_node,
     labels_of,
     leaving,
-    list_nodes,
     name_of,
     with_labels,
 )
@@ -91,15 +90,15 @@ class LeavingLabel:
         return with_labels(spec, {LEAVING_LABEL: json.dumps(self.noted)})
 
 
-def call_off_removals(who: str, node_ids: Collection[str]) -> None:
-    """Stops the removals that an interrupted update has begun for nodes that stay."""
-    for node_id in node_ids:
-        end_runs(who, removal_of(node_id))
-
-    for node in retry(who, list_nodes):
-        if node["ID"] in node_ids and noted_in(node["Spec"]):
-            change_node(who, node["ID"], as_before)
-            say(name_of(node) or who, "stays in the swarm, because this update keeps the node")
+def call_off_removals(who: str, nodes: Iterable[Json]) -> bool:
+    """Stops the removals that an interrupted update has begun for nodes that stay. Returns whether there was
+    any, in which case `nodes` is outdated."""
+    # A script that has just started may have labelled its node after the nodes were listed.
+    kept = [node for node in nodes if end_runs(who, removal_of(node["ID"])) or noted_in(node["Spec"])]
+    for node in kept:
+        change_node(who, node["ID"], as_before)
+        say(name_of(node) or who, "is no longer being removed, because this update keeps the node")
+    return bool(kept)
 
 
 def noted_in(spec: Json) -> Json:

@@ -42,9 +42,12 @@ def register_run(who: str, work: str) -> None:
     fcntl.lockf(os.open(lock_file(work), os.O_RDONLY | os.O_CREAT, 0o600), fcntl.LOCK_SH)
 
 
-def end_runs(who: str, work: str) -> None:
-    """Ends the scripts on this host that have registered this work, and waits until they have exited."""
+def end_runs(who: str, work: str) -> bool:
+    """Ends the scripts on this host that have registered this work, and waits until they have exited.
+    Returns whether there was any."""
+    was_running = False
     while process := process_of(work):
+        was_running = True
         say(who, "stops a script that an interrupted update has left running")
         with suppress(ProcessLookupError):
             os.kill(process, signal.SIGUSR1)
@@ -58,6 +61,7 @@ def end_runs(who: str, work: str) -> None:
                     " then run 'pulumi up' again",
                 )
             time.sleep(0.1)
+    return was_running
 
 
 def process_of(work: str) -> int:

@@ -59,6 +59,7 @@ export function applicationFiles(version: number, hangs = false): Contents {
     },
     deploy: {
       labels: {
+        "digitalocean-swarm.assets": "/www/assets",
         "digitalocean-swarm.move-files": "/www/notes.db:/notes",
         // A rollback would otherwise leave `web` on its new version, because the database has the same image.
         "digitalocean-swarm.role": "application",
@@ -66,6 +67,7 @@ export function applicationFiles(version: number, hangs = false): Contents {
     },
   };
   return {
+    [`www/assets/app-${version}.css`]: `/* ${version} */\n`,
     "compose.yaml": stringify({
       services: { db, migrate, web, ...(hangs && { reindex }) },
       configs: { settings: { content: `version = ${version}` } },
