@@ -91,9 +91,6 @@ export function withUnlistedDroplets(cluster: Cluster, state: readonly StateReso
   const unlisted = droplets
     .filter(droplet => !isListed(droplet) && parents.get(droplet.parent ?? "") === clusterUrn)
     .map(({ urn, id, parent, delete: isReplaced, outputs = {} }): NodeOutput => {
-      const hostKey = state.find(
-        resource => resource.parent === parent && resource.type.endsWith(":PrivateKey"),
-      );
       const name = nameWithoutCluster(urn);
       const hostname = String(outputs.name);
       const pool = nameWithoutCluster(parent);
@@ -107,8 +104,15 @@ export function withUnlistedDroplets(cluster: Cluster, state: readonly StateReso
         dropletId: id,
         publicAddress: (outputs.ipv4Address as string | undefined) ?? "",
         privateAddress: (outputs.ipv4AddressPrivate as string | undefined) ?? "",
-        sshHostKey: (hostKey?.outputs?.publicKeyOpenssh as string | undefined)?.trim(),
+        sshHostKey: hostKeyOf(parent, state),
       };
     });
   return { ...cluster, unlisted };
+}
+
+/** A rename moves a pool's key to the new pool. A droplet that is replaced in the same edit stays in the former pool. */
+function hostKeyOf(poolUrn: string | undefined, state: readonly StateResource[]): string | undefined {
+  const key = state.find(({ parent, type }) => parent === poolUrn && type.endsWith(":PrivateKey"));
+  const pool = state.find(({ urn }) => urn === poolUrn);
+  return ((key?.outputs?.publicKeyOpenssh ?? pool?.outputs?.hostKey) as string | undefined)?.trim();
 }

@@ -97,6 +97,8 @@ test("droplets that only the state has are found with their host keys, by hostna
   });
   const state = [
     { urn: "urn::shop-web", type: "NodePool", parent: "urn::shop" },
+    // A rename has moved this pool's key to another pool.
+    { urn: "urn::shop-old", type: "NodePool", parent: "urn::shop", outputs: { hostKey: "MOVED\n" } },
     { urn: "urn::other-web", type: "NodePool", parent: "urn::other" },
     {
       urn: "key",
@@ -109,10 +111,12 @@ test("droplets that only the state has are found with their host keys, by hostna
       droplet("web-0", "a"),
       droplet("web-7", "b"),
       droplet("web-8", "c", "urn::other-web"),
+      droplet("old-0", "d", "urn::shop-old"),
     ],
   ];
   expect(withUnlistedDroplets(CLUSTER, state).unlisted).toMatchObject([
     { name: "shop-web-0-old", sshHostKey: "KEY", pool: "web" },
     { name: "web-7", hostname: "shop-web-7-old" },
+    { name: "old-0", sshHostKey: "MOVED" },
   ]);
 });
