@@ -51,13 +51,13 @@ async function create(shop: Shop): Promise<void> {
   await ask(world, "POST", `domains/${DOMAIN}/records`, wildcard);
 }
 
-/** The current package takes the cluster over. It replaces no droplet, changes no token, restarts only the proxy, and runs no migration. */
+/** The current package takes the cluster over. It replaces no droplet, changes no token, restarts no task, and runs no migration. */
 async function upgrade(shop: Shop): Promise<void> {
   const { world, reader } = shop;
   const identity = async () => ({
     droplets: (await world.lab.droplets()).map(({ id }) => id),
     tasks: await shop.tasks(
-      "$(docker service ls --format '{{.Name}}' --filter label=com.docker.stack.namespace | grep -vx ingress_traefik)",
+      "$(docker service ls --format '{{.Name}}' --filter label=com.docker.stack.namespace)",
     ),
     tokens: await world.onControl(
       "set -e; for role in worker manager; do token=$(docker swarm join-token --quiet $role); echo $token | sha256sum; done",
@@ -74,9 +74,7 @@ async function upgrade(shop: Shop): Promise<void> {
   // Another time limit makes the current scripts deploy the stack, although its services are unchanged.
   await reader.configure({ "stacks.shop.timeoutSeconds": 601 }, "prod");
   const printed = await shop.swarm("deploy --yes");
-  assert.match(printed, /the proxy restarts/);
-  // No pool is warned of its image, and no renamed Command runs for its new name.
-  assert.doesNotMatch(printed, /ubuntu|debian|record-placement|record-protection|read-tokens/i);
+  assert.doesNotMatch(printed, /the proxy restarts|record-placement|record-protection|read-tokens/);
   assert.deepEqual(await identity(), before);
 }
 

@@ -4,6 +4,7 @@ import { randomBytes } from "node:crypto";
 import * as path from "node:path";
 
 import { quote } from "../../../components/common/quote";
+import { QUICK_IMAGE } from "../../../lab/drivers/quick-image";
 import { pack } from "../../package/consumer";
 import { checkOut, RELEASED } from "../../upgrade/released-program";
 import { ask } from "../clients/account-api";
@@ -78,13 +79,13 @@ export class Shop {
     await reader.run(`ln -s "$PWD/node_modules/.bin/digitalocean-swarm" "$npm_config_prefix/bin"`);
     // As the comment in that file says, the program then exports the join tokens too.
     await reader.run("sed -i 's/{ briefOutputs: true }//' index.js");
-    // Without `image`, the last release chooses Ubuntu, which the upgrade must keep.
-    await reader.run("pulumi config rm --path managers.image");
     await reader.configure(
       {
+        // In the lab, this image has Docker already.
+        "managers.image": QUICK_IMAGE,
         "managers.cloudInit": storage.cloudInit(awaiting(...PROXY, "postgres:17")),
         workers: {
-          worker: { count: 1, cloudInit: storage.cloudInit(awaiting("postgres:17")) },
+          worker: { count: 1, image: QUICK_IMAGE, cloudInit: storage.cloudInit(awaiting("postgres:17")) },
         },
         "ingress.letsEncrypt": outside.letsEncrypt,
       },
