@@ -22,29 +22,29 @@ config:
       readinessCheck: true
       storedFiles:
         shop/licence:
-          secure: v1:qpkl7AdnvWPfPAHL:M/X11fG004Ot06dkcIl8Y8TzGzsWE7+j8PR09uqxS6k=
+          secure: v1:Fjpc7hn+loyl51G4:DsAkBmlRhOA3AyxQ7JRApDMjAzlJLDGaGEcMc6T+3Yk=
         shop/app.env:
           CERTIFICATE:
-            secure: v1:IFhzY4l2b4M45+Ny:9E1qL+RrvBltRUFEcUGhlYY9mMr30wels6xI2v+6UPz/kBGl9fCPdXIIkGF/aHwQxeffaA==
+            secure: v1:RHwiLXLVQQtOA/uG:je5K6Rpr4tebnK4S8cXYMpV2fVzMAnylZNXoua7enVWDAdbhLpo3dDCx8sBHWA1dN70jzw==
           DATABASE_URL:
-            secure: v1:5XkKlD7JcdP3eifq:Y2JhnCsldF9ls3wm2mDqWw0brwXYR0xjqTwwa371r/6NtL0HusfnPEXLW3ecUGD7fRh1Xweg6loJ3rTOuISEKQ==
+            secure: v1:JwHxgMF/mFqd61EN:F2aoP5IwYJ2+A9jFN9qfqqkAicPyDC+Yst7L+GDGAEKPbnBwmW3VRxwaLKTgr8ZnJbB/tUtWHA3TjQnRsecaiA==
           EMPTY:
-            secure: v1:kEqL9/A89csNHjJX:lXG4KbmJbrpidKAOBI5AtrM6sN9Haw==
+            secure: v1:pzgzhYswLpVeGyn/:8MijVJ2EBuK9luSk3Lh9fo7N1iyi2w==
           GREETING:
-            secure: v1:ycvwh96qFCK7gt5l:oCuKpPFexIYyeRysjtUel8Aqzm+QLaW0Tze/dONJ4zakXdGEN8hDym79TxNju2OvEpCujm/GIzD2vxtF2w==
+            secure: v1:O+J44HhO2Y4zC3oY:9D/aVxHmlkBrySWenXSHCEGsPozgwacRj3N7tUulYtxqHuRxb6Nga7ioqZiI53FbdNxejPqdhzW85FN/ow==
           LITERAL:
-            secure: v1:1YVZY6fem7mUhq4Q:NlQnyootlq019asSSNZAv3cwEBtWoL+ygIp+TH2vr5Xp+USMtH7jps+yXOXdvA==
+            secure: v1:ToTe21RXTwGu/VNK:B2Pvh7kz/YVJoa8UjFBlOx+njvWTp+jK4tF+S6+O57hXXo2Nh4vpdPaaTDflig==
           MAIL_KEY:
-            secure: v1:AEJR8LKaXQGzj0xO:xDO6+GuzaH4XuURa79HN2V/zOlNdOwTIHyDkrRu22eP+C9rIjnSCTaq24CLXlCk=
+            secure: v1:Vyex1Co6asm19hdh:gtmRyxMq+W9pEQqHMSPMfFfgXUMA9C5f2Bfu0XMsBb0ZsFJ6mxmfB5wH3fVguzc=
           PASSWORD:
-            secure: v1:kXF6/PYULulfyxok:tq38XvPKjF85WcT+LW76YrbEhomq6yRecHQILjdwA4kX12XmW6YT63k=
+            secure: v1:x4IaiL6Ra+4VvNJV:oxP2/WdH0GoWdBFkqBPrT1NEGh7pCstin8XZKD8oxL+WkOKYf5xtPZ0=
           PIN:
-            secure: v1:t9MJ/Fbntp+PvKsZ:WNZLoSiJIGuPwMLaXGR7PdyvO2HeH1M=
+            secure: v1:pZEIFUoFujxeLDXH:IgJ/ipWMNLeSusk/8gZeJKTnZsMEKu4=
       variables:
         API_KEY:
-          secure: v1:44JMPFWwdi3sZGqB:x/NqiDWwFYLe1KDaPyXZqV1ICvxOFUQXkeY9KPsaUQ==
+          secure: v1:WviHQ7eGXT/+ukZQ:kdmXDSfE+YXa87umNoBtwbKxBNVTl5C56OqIW6bmrg==
       environment:
         db:
           DB_KEY:
-            secure: v1:MVPT3xF5LaAP+Bs6:itUvmtqnzsweDuFXEMpG1R4NnbBGhVIjaHCWghQS1C/jUPtDPw==
-encryptionsalt: v1:DqvW+L3e+nM=:v1:m7sByw+Ru31T7ZNY:ix/7J70yWILaqo+YKTGfspi4UL9FHQ==
+            secure: v1:U8QEATOPRE/9cyeA:oO8s9ivPacoL/2LNTt03hzWbBzTd25ifNWxCoAHjkcot+fQimQ==
+encryptionsalt: v1:a7ZUkJLCqbI=:v1:LY/6+wCILO0dRs3t:A7qz/0tg/l3CZq7QqYYG+OIfGdeaiw==

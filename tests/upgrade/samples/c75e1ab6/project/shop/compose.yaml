@@ -39,6 +39,7 @@ services:
         condition: service_completed_successfully
     deploy:
       labels:
+        digitalocean-swarm.assets: /www/assets
         digitalocean-swarm.move-files: /www/notes.db:/notes
         digitalocean-swarm.role: application
 configs:
