@@ -15,10 +15,10 @@ import type { Wanted } from "./wanted";
 export async function refuseCombinedEdits(
   wanted: Wanted,
   existingCluster: ExistingCluster,
-  { leaves, generations }: LastSwarm,
+  lastSwarm: LastSwarm,
 ): Promise<void> {
   const kept = wanted.nodes.map(node => keptDropletOf(node, existingCluster));
-  const departing = leaves.filter(({ identity }) => !kept.includes(identity));
+  const departing = lastSwarm.leaves.filter(({ identity }) => !kept.includes(identity));
   if (departing.length === 0) return;
 
   const [oldFirst] = existingCluster.last.nodes;
@@ -28,7 +28,10 @@ export async function refuseCombinedEdits(
   };
 
   const isOldFirstRemoved = !kept.includes(oldFirstId) && existingCluster.droplet(oldFirstId) !== undefined;
-  const isRecovery = !generations.includes(wanted.swarm.generation);
+  // A recovery forms its swarm without the old first manager, and may be repeated.
+  const isRecovery = !lastSwarm
+    .managersOf(wanted.swarm.generation)
+    .some(({ dropletId }) => dropletId === oldFirstId);
   if (wanted.network.controlEndpoint === ControlEndpoint.FirstManager && isOldFirstRemoved && !isRecovery)
     refuse(
       `this update would remove or replace ${oldFirst?.name}, whose address is the control endpoint`,

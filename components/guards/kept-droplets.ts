@@ -1,5 +1,6 @@
 /** Predicts which droplets an update keeps. A program cannot see `pulumi up --replace`, so those droplets count as kept. */
 import type { ExistingCluster } from "../account/existing-cluster";
+import { exportedResources } from "../last-state/read";
 import { isReplacementRequested, lookUpNode, type WantedNode } from "../nodes/node";
 
 /** Returns the ID of a node's droplet, unless this update creates a droplet for the node. */
@@ -13,11 +14,22 @@ export function keptDropletOf(node: WantedNode, existingCluster: ExistingCluster
 }
 
 /** Returns the IDs of the droplets that this update deletes before it creates their replacements. */
-export function dropletsReplacedFirst(
+export async function dropletsReplacedFirst(
   nodes: readonly WantedNode[],
   existingCluster: ExistingCluster,
-): string[] {
-  return nodes
-    .filter(node => node.volumes && !keptDropletOf(node, existingCluster))
-    .flatMap(node => lookUpNode(existingCluster.last.droplets, existingCluster.cluster, node)?.id ?? []);
+): Promise<string[]> {
+  const { cluster, last } = existingCluster;
+  const withVolumes = nodes.flatMap(node => {
+    const id = lookUpNode(last.droplets, cluster, node)?.id;
+    return node.volumes && id ? { node, id } : [];
+  });
+  if (withVolumes.length === 0) return [];
+
+  // An unfinished update may not have saved the pool's revisions, but each droplet has its revision as its trigger.
+  const exported = await exportedResources();
+  const isTriggered = (id: string, { revision }: WantedNode) =>
+    (exported.find(resource => resource.id === id)?.replacementTrigger ?? revision) !== revision;
+  return withVolumes
+    .filter(({ node, id }) => isTriggered(id, node) || !keptDropletOf(node, existingCluster))
+    .map(({ id }) => id);
 }

@@ -193,7 +193,7 @@ function throwVolumeLossError(names: readonly string[]): never {
   throw new UserError(
     [
       `this edit would delete ${names.length === 1 ? "a block volume with its" : "block volumes with their"} data, so nothing is deleted: ${names.join(", ")}`,
-      "  - If you renamed a pool or a volume, or have reverted a rename, set `formerName` to keep the data. For `db-0-data`, the pool's former name is `db`, and the volume's is `data`.",
+      "  - If you renamed a pool or a volume, or have reverted a rename, set `formerName` to keep the data. Each name above contains the former name, in the form POOL-NUMBER-VOLUME.",
       "  - If you lowered `count`, list the number of the node to remove in `skip`, or revert the edit.",
       `  - If the data may be deleted, allow that with: \`deleteData: [${names.map(name => `"${name}"`).join(", ")}]\``,
     ].join("\n"),

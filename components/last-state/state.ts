@@ -11,6 +11,7 @@ export interface Exported {
   readonly external?: boolean;
   readonly protect?: boolean;
   readonly retainOnDelete?: boolean;
+  readonly replacementTrigger?: unknown;
   readonly type?: string;
   readonly inputs?: Readonly<Record<string, unknown>>;
   readonly outputs?: object;

@@ -52,9 +52,8 @@ def main(
     swarm = require_manager_of(node, cluster)
     if role == "manager":
         refuse_other_ports(node, swarm, listen_port, data_path_port)
-    pool.wait_until_ready(ready_seconds, cluster)
-    if call_off_removals(node, pool.seen.values()):
-        pool.wait_until_ready(ready_seconds, cluster)
+    # Another node may keep this script waiting, so the removals are called off at each look.
+    pool.wait_until_ready(ready_seconds, cluster, lambda: call_off_removals(node, pool.seen.values()))
     # `others` is from before these checks: a host that is just joining has joined when remove_nameless runs.
     others = pool.others
     if role == "manager":

@@ -82,6 +82,17 @@ test.each([
   expect([specOf(host).Availability, specOf(host).Labels?.[LEAVING]]).toEqual(["active", undefined]);
 });
 
+test("a removal is called off even if another node of the pool is down", async () => {
+  const labels = { [LEAVING]: '{"id": "earlier", "availability": "active"}' };
+  const host = swarmWith({ "web-0": { Availability: "drain", labels }, "web-1": { State: "down" } });
+  const nodes = ["web-0", "web-1"].map(id => ({ id, name: id, availability: "active" as const, labels: {} }));
+
+  expect(await host.run("reconcile-pool", variables("worker", nodes), { node: "web" })).toMatchObject({
+    code: 1,
+  });
+  expect([specOf(host).Availability, specOf(host).Labels?.[LEAVING]]).toEqual(["active", undefined]);
+});
+
 test("a removal is ended even if it can no longer print, as after the end of its SSH session", async () => {
   const host = swarmWith();
   host.engine.specs.add("web", { on: ["web-0"] });

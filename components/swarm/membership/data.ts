@@ -14,7 +14,7 @@ import { BOUNDS, type DiskReport, input, type Inputs } from "../commands/script"
 import { digest } from "../updates/software";
 import type { Member } from "./join";
 import { leaveSeconds } from "./leave";
-import { requireCheck, unrecordedDeletedFirst, unrecordedDeletedLast } from "./unrecorded";
+import { freshTrigger, requireCheck, unrecordedDeletedFirst, unrecordedDeletedLast } from "./unrecorded";
 
 const UNRECORDED_TRIGGER = "unrecorded: ";
 
@@ -33,14 +33,18 @@ export function permitDeletion(
   const { generation, timeouts } = context.settings;
 
   const unrecorded = unrecordedDeletedFirst(context);
-  // This trigger keeps its value once the droplets are deleted, so that the next update has nothing to do.
-  const unrecordedTrigger = Promise.all([unrecorded, context.last]).then(([names, last]) =>
-    names.length > 0
-      ? [UNRECORDED_TRIGGER + names.join(" ")]
-      : (last.triggersOf(COMMAND_NAMES.protection) ?? []).filter(trigger =>
-          trigger.startsWith(UNRECORDED_TRIGGER),
-        ),
-  );
+  const triggers = Promise.all([unrecorded, context.last]).then(([names, last]) => {
+    const lastTriggers = last.triggersOf(COMMAND_NAMES.protection) ?? [];
+    return [
+      String(generation),
+      ...NAMES,
+      ...(IS_PROTECTED ? ["deletionProtection: true"] : []),
+      // This trigger keeps its value once the droplets are deleted, so that the next update has nothing to do.
+      ...(names.length > 0
+        ? [UNRECORDED_TRIGGER + freshTrigger(names, lastTriggers)]
+        : lastTriggers.filter(trigger => trigger.startsWith(UNRECORDED_TRIGGER))),
+    ];
+  });
 
   const command = context.apply(
     {
@@ -57,16 +61,11 @@ export function permitDeletion(
         } satisfies Inputs["permit-deletion"]),
       ),
       seconds: leaveSeconds(timeouts),
-      triggers: unrecordedTrigger.then(more => [
-        String(generation),
-        ...NAMES,
-        ...(IS_PROTECTED ? ["deletionProtection: true"] : []),
-        ...more,
-      ]),
+      triggers,
     },
     { dependsOn: after },
   );
-  cluster?.onPermitted(pulumi.all([command.urn, requireCheck(unrecorded, command)]));
+  cluster?.onPermitted(pulumi.all([command.urn, requireCheck(unrecorded, command, triggers)]));
   return command;
 }
 
@@ -131,6 +130,20 @@ export function saveDataLabels(
     };
   });
 
+  const triggers = values.apply(async ({ MEMBERS, ASKED, DISKS, GONE, FORMER, UNRECORDED }) => {
+    const lastTriggers = (await context.last).triggersOf(COMMAND_NAMES.placement);
+    const removals = [
+      ...(Object.keys(FORMER).length > 0 ? [digest(JSON.stringify(FORMER))] : []),
+      ...(UNRECORDED.length > 0 ? [freshTrigger(UNRECORDED, lastTriggers)] : []),
+    ];
+    return [
+      digest(JSON.stringify([MEMBERS, ASKED, DISKS, deleteData])),
+      GONE.join(" "),
+      // Like `GONE`, these triggers keep their values once the nodes have been removed.
+      ...(removals.length > 0 ? removals : (lastTriggers?.slice(2) ?? [])),
+    ];
+  });
+
   const command = context.apply(
     {
       name: COMMAND_NAMES.placement,
@@ -154,19 +167,12 @@ export function saveDataLabels(
           } satisfies Inputs["record-data"]);
         }),
       seconds: BOUNDS.LOCK_SECONDS + settings.timeouts.drain + 600,
-      triggers: values.apply(async ({ MEMBERS, ASKED, DISKS, GONE, FORMER, UNRECORDED }) => [
-        digest(JSON.stringify([MEMBERS, ASKED, DISKS, deleteData])),
-        GONE.join(" "),
-        // Like `GONE`, this trigger keeps its value once the nodes have been removed.
-        ...(Object.keys(FORMER).length + UNRECORDED.length > 0
-          ? [digest([JSON.stringify(FORMER), ...UNRECORDED].join(" "))]
-          : ((await context.last).triggersOf(COMMAND_NAMES.placement)?.slice(2) ?? [])),
-      ]),
+      triggers,
     },
     { dependsOn: after },
   );
 
-  requireCheck(unrecorded, command);
+  requireCheck(unrecorded, command, triggers);
   relayWarnings(
     command,
     context.last.then(last => last.triggersOf(COMMAND_NAMES.placement)),

@@ -2,6 +2,9 @@
  * Finds the droplets that have no `leave` Command. Such a droplet is a member of the swarm if an update was interrupted during
  * its join, so another Command must check the droplet before Pulumi deletes it.
  */
+import { isDeepStrictEqual } from "node:util";
+
+import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
 import { UserError } from "../../common/errors";
@@ -9,6 +12,7 @@ import { known } from "../../common/run";
 import { wasSkipped } from "../../common/skipped";
 import { exportedResources } from "../../last-state/read";
 import type { SwarmContext } from "../commands/context";
+import { digest } from "../updates/software";
 
 /** Returns the names of those droplets that Pulumi deletes at the end of this update. */
 export async function unrecordedDeletedLast(context: SwarmContext): Promise<string[]> {
@@ -23,12 +27,25 @@ export async function unrecordedDeletedFirst(context: SwarmContext): Promise<str
 }
 
 /**
- * Returns an Output that fails if the Command which checks these droplets has not succeeded. With `--continue-on-error`,
- * Pulumi would otherwise delete the droplets all the same.
+ * Returns a trigger for the Command that checks these droplets. The trigger differs from the Command's last ones, because
+ * a droplet that an earlier update has checked, and could not delete, may have joined again.
  */
-export function requireCheck(droplets: Promise<string[]>, check: pulumi.CustomResource): pulumi.Output<void> {
+export function freshTrigger(droplets: readonly string[], lastTriggers: readonly string[] = []): string {
+  return digest(JSON.stringify([droplets, lastTriggers]));
+}
+
+/**
+ * Returns an Output that fails unless this update has run the Command that checks these droplets. With
+ * `--continue-on-error`, `--target` or `--exclude`, Pulumi would otherwise delete the droplets all the same.
+ */
+export function requireCheck(
+  droplets: Promise<string[]>,
+  check: remote.Command,
+  triggers: pulumi.Input<string[]>,
+): pulumi.Output<void> {
   return pulumi.output(droplets).apply(async names => {
-    if (names.length > 0 && (await wasSkipped(check)))
+    if (names.length === 0 || pulumi.runtime.isDryRun()) return;
+    if ((await wasSkipped(check)) || !isDeepStrictEqual(await known(check.triggers), await known(triggers)))
       throw new UserError(
         `the swarm has not checked ${names.join(", ")} for data, so this update deletes nothing. Fix any other error, and run \`pulumi up\` without \`--target\` and \`--exclude\``,
       );

@@ -100,8 +100,14 @@ class Pool:
         self.look()
         return all(node_id in self.seen and condition(self.seen[node_id]) for node_id in self.nodes)
 
-    def wait_until_ready(self, seconds: int, cluster: str) -> None:
-        if wait_until(self.name, seconds, "all nodes to be ready", lambda: self.are_all(is_ready)):
+    def wait_until_ready(self, seconds: int, cluster: str, repair: Callable[[], bool]) -> None:
+        """`repair` runs after each look at the nodes, and returns whether it has changed any."""
+
+        def are_ready() -> bool:
+            were_ready = self.are_all(is_ready)
+            return self.are_all(is_ready) if repair() else were_ready
+
+        if wait_until(self.name, seconds, "all nodes to be ready", are_ready):
             return
         for node in self.nodes.values():
             if node.id in self.seen and is_ready(self.seen[node.id]):

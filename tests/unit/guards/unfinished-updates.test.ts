@@ -92,6 +92,14 @@ test("a manager whose own address is the control endpoint is not replaced", asyn
   expect(await refusalOf({ ...args, workers: {} }, world)).toBe("none");
   const recovery = { managers: { count: 1, revision: "b" }, swarm: { generation: 1 } };
   expect(await refusalOf({ ...args, ...recovery }, world)).toBe("none");
+
+  // That recovery has failed after its bootstrap.
+  const entries = Object.entries(world.state).map(([urn, resource]) => [
+    urn.replace(/-bootstrap$/, "$&-g1"),
+    resource,
+  ]);
+  const begun = { ...world, state: Object.fromEntries(entries) as Recording["state"] };
+  expect(await refusalOf({ ...args, ...recovery }, begun)).toBe("none");
 });
 
 test.each<[string, object, boolean]>([

@@ -156,10 +156,8 @@ async function unrecordedJoin(world: World): Promise<void> {
   const refusal = /stays in the swarm, as it has data that would be lost/;
   assert.match(await world.upFails(withExtra("b")), refusal);
   assert.match(await world.upFails({ ...SMALL, deleteData: ["extra-0-disk"] }), refusal);
-  await assert.rejects(
-    pulumi(world, ["up", "--yes", "--skip-preview", "--continue-on-error"]),
-    /has not checked/,
-  );
+  for (const flag of ["--continue-on-error", "--exclude=**::*-record-placement"])
+    await assert.rejects(pulumi(world, ["up", "--yes", "--skip-preview", flag]), /has not checked/);
   assert.equal((await containerOf(world, "notes")).hostname, hostname);
 
   await world.onControl("docker service rm notes");

@@ -1,4 +1,5 @@
 /** The update that follows an update which has not finished. */
+import * as lastState from "../../../../components/last-state/read";
 import { programOf, type Settings } from "../../helpers/edits";
 import { sentTo } from "../../helpers/script-input";
 import { keyOf, planViolations, runUpdate, type Update } from "../../helpers/updates";
@@ -28,6 +29,39 @@ test.each([
   expect(sentTo(update, command).UNRECORDED).toMatch(/^\["demo-extra-0-\w+"\]$/);
   expect(ranAgain(update, command)).toBe(true);
   expect(ranAgain(await runUpdate(programOf(edit), { last: update }), command)).toBe(false);
+});
+
+test.each([
+  ["removed", withExtra({}), { workers: {} }, "demo-record-placement"],
+  ["replaced first", withVolume("a"), withVolume("b"), "demo-record-protection"],
+])("a droplet that could not be %s after its check is checked again", async (_, before, edit, command) => {
+  const killed = await killedInJoin(before);
+  const checked = await runUpdate(programOf(edit), { last: killed });
+  const isCheck = (name: string) => name.endsWith(command);
+  const last: Update = {
+    ...killed,
+    resources: killed.resources.map(resource => (isCheck(resource.name) ? checked.get(command) : resource)),
+    state: {
+      ...killed.state,
+      ...Object.fromEntries(Object.entries(checked.state).filter(([urn]) => isCheck(urn))),
+    },
+  };
+  expect(ranAgain(await runUpdate(programOf(edit), { last }), command)).toBe(true);
+});
+
+test("a droplet without a `leave` is checked before a revision gives it its first block volume", async () => {
+  const last = await killedInJoin(withExtra({}));
+  const id = Object.entries(last.state).find(([urn]) => urn.endsWith("Droplet::demo-extra-0"))?.[1].outputs
+    .id;
+  const exported = jest
+    .spyOn(lastState, "exportedResources")
+    .mockResolvedValue([{ urn: "", id: String(id), replacementTrigger: "" }]);
+  try {
+    const update = await runUpdate(programOf(withVolume("b")), { last });
+    expect(sentTo(update, "demo-record-protection").UNRECORDED).toMatch(/^\["demo-extra-0-\w+"\]$/);
+  } finally {
+    exported.mockRestore();
+  }
 });
 
 test("a droplet without a `leave` that stays is not removed", async () => {
