@@ -13,10 +13,12 @@ fail() {
 list() { docker "$@" --quiet --filter "$OF_STACK"; }
 # Each deployment locks the stack's folder, and writes this file. See deploy/apply/locks.py.
 last_deployment() { stat --format %y "swarm-stacks/$STACK/claims" 2>/dev/null || true; }
+is_locked() { [[ -d swarm-stacks/$STACK ]] && ! flock --nonblock "swarm-stacks/$STACK" true; }
 # This script goes on when its `pulumi up` is interrupted, and a later update may deploy the stack again.
 require_still_wanted() {
-  [[ $(last_deployment) == "$LAST_DEPLOYMENT" ]] && { [[ ! -d swarm-stacks/$STACK ]] || flock --nonblock "swarm-stacks/$STACK" true; } ||
+  if [[ $(last_deployment) != "$LAST_DEPLOYMENT" ]] || is_locked; then
     fail "the removal has stopped, because the stack is being deployed again. To remove the stack, run \`pulumi up\` again"
+  fi
 }
 # remove_all KIND: removes the stack's objects of a kind. A network is in use until the last task on it has stopped.
 remove_all() {
