@@ -8,6 +8,7 @@ import { members, wellFormed } from "../../clients/swarm";
 import { containerOf, hasFile, write } from "../../fixtures/data";
 import { authorize, newKeyPair } from "../../fixtures/login-keys";
 import { stacks, withStacks } from "../../fixtures/with-stacks";
+import { SelectionPassed } from "../../runner/case-selection";
 import { say } from "../../runner/make-world";
 import type { World } from "../../runner/world";
 import { HOLDS_JOIN, killedWhen } from "./kills";
@@ -43,11 +44,13 @@ const CASES: Readonly<Record<string, (world: World) => Promise<void>>> = {
 export const REVERTS = withStacks(
   "reverts: no droplet is deleted on a guess, and a failed update can be repeated or reverted",
   async world => {
-    for (const [name, run] of world.selection.cases(CASES)) {
+    const selected = world.selection.cases(CASES);
+    for (const [name, run] of selected) {
       say(`     ${name}`);
       await run(world);
       await asAsked(world);
     }
+    if (world.selection.options.case && selected.length > 0) throw new SelectionPassed();
   },
 );
 
