@@ -132,7 +132,7 @@ def remove_others(node: str) -> None:
     own = look_at_engine()["Swarm"]["NodeID"]
     for other in list_nodes():
         if other["ID"] != own:
-            remove(node, other["ID"])
+            remove(node, other["ID"], lambda: None)
 
 
 def remove_labels(node: str) -> None:
