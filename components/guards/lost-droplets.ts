@@ -23,7 +23,7 @@ export function requireRunning(
   const identity = pulumi.output(node.identity).apply(async id => {
     const [existingCluster, last] = await facts;
     const { name, formerName = name } = node;
-    const mustRecover = generation > 0 && !last.generations.includes(generation);
+    const mustRecover = last.isRecoveryDue(generation);
     const mustJoin = [name, formerName].every(joinedAs => last.node(joinedAs).join?.identity !== id);
     if (!mustRecover && !mustJoin) return id;
     if (![...existingCluster.last.droplets.values()].some(droplet => droplet.id === id)) return id;

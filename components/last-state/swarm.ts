@@ -93,6 +93,11 @@ export class LastSwarm {
     return valuesIn(this.command(`${node}-update`)?.stdin);
   }
 
+  /** Returns whether `swarm.generation` has been raised, and no update has recovered the swarm for that value yet. */
+  public isRecoveryDue(generation: number): boolean {
+    return generation > 0 && !this.generations.includes(generation);
+  }
+
   /** Returns the triggers with which a Command has run. */
   public triggersOf(name: string): readonly string[] | undefined {
     return this.command(name)?.triggers;

@@ -62,10 +62,8 @@ function hostOnceJoined(
 ): pulumi.Output<HostFacts> {
   // A preview does not know the report of a swarm that is about to be initialised. Any manager may run a recovery.
   const mustJoin = Promise.all([known(bootstrapped), known(node.host), last]).then(
-    ([report, host, { generations }]) => {
-      const isRecovery = generation > 0 && !generations.includes(generation);
-      return isRecovery || (report !== undefined && report.hostname !== host?.hostname);
-    },
+    ([report, host, lastSwarm]) =>
+      lastSwarm.isRecoveryDue(generation) || (report !== undefined && report.hostname !== host?.hostname),
   );
   const joined = pulumi.output(mustJoin).apply(waits => pulumi.output(waits ? id : ""));
   return pulumi.all([node.host, bootstrapped, joined]).apply(([host]) => host);
