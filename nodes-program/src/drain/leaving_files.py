@@ -1,11 +1,11 @@
 """Finds the files outside volumes that would be lost with a node that leaves the swarm."""
 
-import json
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
 from client.inspect import inspect_swarm
+from drain.leaving_label import noted_in
 from files.advice import how_to_remove, unchecked, warnings_of
 from files.archives import ARCHIVES
 from files.node_removal import files_of_node
@@ -15,7 +15,6 @@ from model.swarm import Node
 from nodes import NodeError
 from nodes.call import call_on_node
 from shared.progress import say
-from shared.swarm import LEAVING_LABEL
 from shared.words import on_node, slug, to_file
 
 MOST_NAMES = 3
@@ -49,7 +48,7 @@ def files_in_the_way(who: str, node_id: str, leaves_first: bool, own_host: str) 
         found = call_on_node(node_id, partial(files_of_node, targets))
     except NodeError as error:
         # A drained node may have archives. If an interrupted removal has drained it, that has listed them.
-        before_removal = json.loads(node.labels.get(LEAVING_LABEL, "{}"))
+        before_removal = noted_in({"Labels": node.labels})
         is_drained_by_hand = before_removal.get("availability", node.availability.value) != "active"
         if targets or is_drained_by_hand:
             say(who, f"note: this node's files outside volumes were not checked: {error}")
