@@ -6,7 +6,7 @@ import type { ExistingCluster } from "../account/existing-cluster";
 import { UserError } from "../common/errors";
 import { known } from "../common/run";
 import type { VolumeOutputs } from "../last-state/cluster";
-import { exportedResources, unreadableStateError } from "../last-state/read";
+import { exportedResources, requireExport, unreadableStateError } from "../last-state/read";
 import { withoutSuffix } from "../nodes/generated-names";
 import type { MissingVolume } from "../nodes/missing-volumes";
 import type { WantedNode } from "../nodes/node";
@@ -45,6 +45,8 @@ export async function checkVolumes(
   const allVolumes = [...last.volumes].map(async ([name, volume]) => {
     const names = namesInDeleteData(cluster, name, volume);
     const consents = deleteData.filter(entry => names.includes(entry));
+    if (!isCreatedByCluster(volume) && !keptNames.has(name) && consents.length === 0)
+      await requireExport(`whether it would delete the block volume ${names[0]}`);
     return (await mayBeDeleted(volume)) ? { name, id: volume.id ?? "", short: names[0], consents } : [];
   });
   const managedVolumes = (await Promise.all(allVolumes)).flat();
@@ -132,16 +134,16 @@ export function releaseVolumes(checked: Promise<CheckedVolumes>, pool: pulumi.Re
 }
 
 /** Returns whether Pulumi would delete a volume that is removed from the arguments, rather than only forget it. */
-async function mayBeDeleted({
-  id,
-  initialFilesystemType,
-  snapshotId,
-}: Partial<VolumeOutputs>): Promise<boolean> {
-  // The cluster creates each volume either with a new file system or from a snapshot. An imported volume has neither.
-  if ([initialFilesystemType, snapshotId].some(Boolean)) return true;
+async function mayBeDeleted(volume: Partial<VolumeOutputs>): Promise<boolean> {
+  if (isCreatedByCluster(volume)) return true;
   return (await exportedResources()).some(
-    resource => resource.id === id && resource.urn.includes(":NodePool$") && !resource.external,
+    resource => resource.id === volume.id && resource.urn.includes(":NodePool$") && !resource.external,
   );
+}
+
+/** The cluster creates each volume either with a new file system or from a snapshot. An imported volume has neither. */
+function isCreatedByCluster({ initialFilesystemType, snapshotId }: Partial<VolumeOutputs>): boolean {
+  return [initialFilesystemType, snapshotId].some(Boolean);
 }
 
 /**

@@ -83,6 +83,19 @@ export async function exportedResources(): Promise<readonly Exported[]> {
   return (await encryptedState().catch((): ExportedState => ({}))).resources ?? [];
 }
 
+/**
+ * Fails if the export does, for a check that would take the empty list of {@link exportedResources} for a proof.
+ * @param risk - The question that only the export answers, such as "whether it would delete data".
+ */
+export async function requireExport(risk: string): Promise<void> {
+  if (!isStartedByCli()) return;
+  await encryptedState().catch((error: unknown) => {
+    throw new UserError(
+      `\`pulumi stack export\` failed (${reasonOf(error)}), so this \`up\` cannot tell ${risk}. No data was deleted. Make sure that \`pulumi\` is on the PATH, and run \`pulumi up\` again`,
+    );
+  });
+}
+
 /** Returns the account's SSH keys with this resource name that were replaced, and that a failed `pulumi up` has not deleted. */
 export async function pendingKeys(
   name: string,

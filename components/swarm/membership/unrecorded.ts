@@ -10,7 +10,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { UserError } from "../../common/errors";
 import { known } from "../../common/run";
 import { wasSkipped } from "../../common/skipped";
-import { exportedResources } from "../../last-state/read";
+import { exportedResources, requireExport } from "../../last-state/read";
 import type { SwarmContext } from "../commands/context";
 import { digest } from "../updates/software";
 
@@ -62,6 +62,13 @@ async function namesOfUnrecorded(
 
   const { droplets, tag = "" } = existingCluster.last;
   const recorded = new Set(leaves.map(({ identity }) => identity));
+  // Only the export has the droplets that were replaced, and are not deleted yet.
+  const accounted = new Set([...recorded, ...[...droplets.values()].map(({ id }) => id)]);
+  const unaccounted = existingCluster
+    .droplets(tag)
+    .find(({ id, name }) => !accounted.has(id) && name.startsWith(`${existingCluster.cluster}-`));
+  if (unaccounted) await requireExport(`whether it would delete the droplet ${unaccounted.name}`);
+
   const pending = (await exportedResources())
     .filter(resource => resource.delete && resource.urn.includes(":NodePool$"))
     .flatMap(({ id = "" }) => existingCluster.droplet(id) ?? [])
