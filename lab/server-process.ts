@@ -49,7 +49,7 @@ export async function startServer(settings: LabSettings, report: (line: string) 
   const log = await open(file, "w", 0o600);
   const server = spawn(
     process.execPath,
-    ["--require", "ts-node/register/transpile-only", path.join(__dirname, "serve.ts"), settings.name],
+    ["--require", require.resolve("../tools/register.cjs"), path.join(__dirname, "serve.ts"), settings.name],
     { cwd: path.resolve(__dirname, ".."), detached: true, stdio: ["ignore", log.fd, log.fd] },
   );
   server.unref();

@@ -37,7 +37,7 @@ export async function measureCompose(scratch: string): Promise<string> {
     for (let i = 0; i < RUNS; i++) {
       const { stdout } = await execa(process.execPath, [
         "-r",
-        "ts-node/register/transpile-only",
+        require.resolve("../../tools/register.cjs"),
         __filename,
         folder,
       ]);

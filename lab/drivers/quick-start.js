@@ -5,7 +5,7 @@
  */
 const path = require("node:path");
 
-require("./register.cjs");
+require("../../tools/register.cjs");
 
 const STUBBED_MODULES = {
   "@pulumi/pulumi/runtime/closure/codePaths": {},

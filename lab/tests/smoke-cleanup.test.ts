@@ -21,7 +21,7 @@ test.each([true, false])(
         ".smoke/run.json",
         JSON.stringify({ name: "smoke-1", passphrase: "secret", pid: canceled.pid, before: [] }),
       );
-      const loader = require.resolve("ts-node/register/transpile-only");
+      const loader = require.resolve("../../tools/register.cjs");
       const cleanup = execa(
         process.execPath,
         ["--require", loader, `${ROOT}/tools/smoke/cli.ts`, "--cleanup"],

@@ -14,7 +14,7 @@ const ROOT = path.resolve(__dirname, "../../..");
 const CLI = [
   process.execPath,
   "-r",
-  require.resolve("../../../lab/drivers/register.cjs"),
+  require.resolve("../../../tools/register.cjs"),
   `${ROOT}/commands/cli.ts`,
 ]
   .map(quote)

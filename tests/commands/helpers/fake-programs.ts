@@ -48,7 +48,7 @@ export class FakePrograms {
 
   /** Starts this package's CLI. */
   public start(...args: readonly string[]) {
-    const loader = require.resolve("../../../lab/drivers/register.cjs");
+    const loader = require.resolve("../../../tools/register.cjs");
     const child = spawn(process.execPath, ["--require", loader, CLI, ...args], {
       env: { ...process.env, HOME: this.dir, TMPDIR: this.dir },
       stdio: ["ignore", "pipe", "pipe"],

@@ -18,7 +18,7 @@ const LONGEST_BACKGROUND_MS = 1_800_000;
 export function cli(entry = CLI): string[] {
   const loader = process.env.SWARM_QUICK_START
     ? "../../../lab/drivers/quick-start.js"
-    : "ts-node/register/transpile-only";
+    : "../../../tools/register.cjs";
   return ["--require", require.resolve(loader), entry];
 }
 

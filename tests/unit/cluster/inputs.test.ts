@@ -12,7 +12,7 @@ test("a wrong Output is refused when it is known, with the same message as a pla
   const script = path.join(__dirname, "../helpers/invalid-arguments/late-values.ts");
   const out = execFileSync(
     process.execPath,
-    ["--require", require.resolve("../../../lab/drivers/register.cjs"), script],
+    ["--require", require.resolve("../../../tools/register.cjs"), script],
     {
       encoding: "utf8",
       env: { ...process.env, SSH_AUTH_SOCK: "" },

@@ -170,7 +170,7 @@ test("an output that the stack does not have is an error when it is used, which 
   const script = path.join(__dirname, "../helpers/missing-output.ts");
   const out = execFileSync(
     process.execPath,
-    ["--require", require.resolve("../../../lab/drivers/register.cjs"), script],
+    ["--require", require.resolve("../../../tools/register.cjs"), script],
     {
       encoding: "utf8",
     },

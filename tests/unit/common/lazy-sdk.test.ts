@@ -19,7 +19,7 @@ const loaded = () => ["createClosure"].filter(name => Object.keys(require.cache)
 test("under Pulumi's runner, the SDK's serialization is loaded when it is first used", async () => {
   const { stdout } = await execa(
     process.execPath,
-    ["--require", require.resolve("../../../lab/drivers/register.cjs"), "--eval", PROGRAM],
+    ["--require", require.resolve("../../../tools/register.cjs"), "--eval", PROGRAM],
     {
       cwd: path.resolve(__dirname, "../../.."),
     },

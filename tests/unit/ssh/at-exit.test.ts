@@ -9,7 +9,7 @@ test("twenty folders for keys give no warning of Node.js, and are removed at the
     for (let count = 0; count < 20; count++) console.log(new PrivateFolder().path);`;
   const { stdout, stderr } = spawnSync(
     process.execPath,
-    ["--require", "ts-node/register/transpile-only", "--eval", program],
+    ["--require", require.resolve("../../../tools/register.cjs"), "--eval", program],
     { encoding: "utf8" },
   );
 
@@ -31,7 +31,7 @@ test.each([
     remote.response(900).then(({ text }) => { console.log(text); ${last} });`;
   const { stdout, status } = spawnSync(
     process.execPath,
-    ["--require", "ts-node/register/transpile-only", "--eval", program],
+    ["--require", require.resolve("../../../tools/register.cjs"), "--eval", program],
     {
       encoding: "utf8",
       env: { ...process.env, PATH: `${bin}${path.delimiter}${process.env.PATH}` },

@@ -12,7 +12,7 @@ test.each(["SIGHUP", "SIGINT", "SIGTERM", "SIGUSR2", "SIGKILL"])(
   async signal => {
     const child = spawn(
       process.execPath,
-      ["--require", "ts-node/register/transpile-only", "--eval", PROGRAM],
+      ["--require", require.resolve("../../../tools/register.cjs"), "--eval", PROGRAM],
       { detached: true },
     );
     const folder = String(await once(child.stdout, "data"));

@@ -10,7 +10,7 @@ import { LabAccount, StackInLab, TAG } from "../../helpers/stack-in-lab";
 
 const CLI = [
   "--require",
-  require.resolve("../../../../lab/drivers/register.cjs"),
+  require.resolve("../../../../tools/register.cjs"),
   require.resolve("../../../../commands/cli.ts"),
 ];
 const TOKEN = "dop_v1_of-the-cluster";

@@ -95,7 +95,7 @@ async function inline(world: World): Promise<void> {
 
   const program = [
     "--require",
-    require.resolve("../../../../lab/drivers/register.cjs"),
+    require.resolve("../../../../tools/register.cjs"),
     path.resolve(__dirname, "inline-program.ts"),
   ];
   const { stdout } = await execa(process.execPath, [...program, JSON.stringify(world.driver.place)], {

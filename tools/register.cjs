@@ -1,5 +1,5 @@
 /**
- * Lets a process read TypeScript: `node --require lab/drivers/register.cjs`. Unlike `sucrase/register`, it keeps
+ * Lets a process read TypeScript: `node --require ./tools/register.cjs`. Unlike `sucrase/register`, it keeps
  * each compiled file for the next process, because compiling is most of such a process's work.
  */
 const { createHash } = require("node:crypto");
@@ -9,7 +9,8 @@ const process = require("node:process");
 
 const { version } = require("sucrase/package.json");
 
-const CACHE = path.join(__dirname, "../../node_modules/.cache/sucrase");
+// The lab runs as root, whose folder nobody else could write to.
+const CACHE = path.join(__dirname, `../node_modules/.cache/sucrase-${process.getuid?.()}`);
 const OPTIONS = { transforms: ["typescript", "imports"], disableESTransforms: true };
 
 require.extensions[".ts"] = (loaded, file) => {
