@@ -99,10 +99,13 @@ const IMAGE_TABLE: readonly (readonly [string, number, string, string])[] = [
   ["debian-12-x64", 195910190, "Debian", "12 x64"],
 ];
 
+/** The id of a snapshot whose Docker engine a test can upgrade. */
+export const OLDER_DOCKER_IMAGE = 160026001;
+
 /** The account's own snapshots: id and name. The name says which Docker version is installed. */
 const SNAPSHOT_TABLE: readonly (readonly [number, string])[] = [
   [160020010, "lab-docker-20-10"],
-  [160026001, "lab-docker-26-1"],
+  [OLDER_DOCKER_IMAGE, "lab-docker-26-1"],
   [160028005, "lab-docker-newest"],
 ];
 

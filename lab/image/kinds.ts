@@ -18,7 +18,7 @@ export interface Kind {
   readonly acceptsOwnEngine: boolean;
 }
 
-const FAST: Kind = { name: "trixie", release: "trixie", engine: "distribution", acceptsOwnEngine: true };
+const QUICK: Kind = { name: "trixie-newest", release: "trixie", engine: "newest", acceptsOwnEngine: true };
 
 const KINDS: Readonly<Record<string, Kind>> = {
   "debian-12-x64": { name: "bookworm-stock", release: "bookworm", engine: "none", acceptsOwnEngine: false },
@@ -29,17 +29,12 @@ const KINDS: Readonly<Record<string, Kind>> = {
     engine: "distribution",
     acceptsOwnEngine: false,
   },
-  "lab-docker-26-1": { ...FAST, acceptsOwnEngine: false },
+  "lab-docker-26-1": { name: "trixie", release: "trixie", engine: "distribution", acceptsOwnEngine: false },
   "load-balancer": { name: "load-balancer", release: "trixie", engine: "haproxy", acceptsOwnEngine: false },
-  "lab-docker-newest": {
-    name: "trixie-newest",
-    release: "trixie",
-    engine: "newest",
-    acceptsOwnEngine: true,
-  },
+  "lab-docker-newest": QUICK,
 };
 
-/** Returns an image's build settings. Images not listed in `KINDS` are Debian 13 with `docker.io` preinstalled. */
+/** Returns an image's build settings. Images not listed in `KINDS` are Debian 13 with the newest Docker engine. */
 export function kindOf(image: string): Kind {
-  return KINDS[image] ?? FAST;
+  return KINDS[image] ?? QUICK;
 }

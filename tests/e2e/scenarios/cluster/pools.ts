@@ -1,6 +1,7 @@
 import * as assert from "node:assert/strict";
 import * as path from "node:path";
 
+import { OLDER_DOCKER_IMAGE } from "../../../../lab/api/catalog";
 import { ssh } from "../../../../lab/ssh";
 import { ask } from "../../clients/account-api";
 import { swarm } from "../../clients/commands";
@@ -87,9 +88,10 @@ export const POOLS: readonly Scenario[] = [
     name: "pools: one has its own cloudInit, daemon and dockerVersion, and their changes drain no other node",
     async run(world) {
       const { newest } = await versions(world);
+      const image = String(OLDER_DOCKER_IMAGE);
       const config = (gpu: object) => ({
         managers: managers(1),
-        workers: { gpu: { count: 1, cloudInit: "#!/bin/bash\necho pool >>/etc/ran", ...gpu } },
+        workers: { gpu: { count: 1, image, cloudInit: "#!/bin/bash\necho pool >>/etc/ran", ...gpu } },
         cloudInit: "#cloud-config\nruncmd: ['echo cluster >>/etc/ran']",
         daemon: { labels: { zone: "a", gpu: "none" } },
         dockerMirror: world.lab.dockerMirror,

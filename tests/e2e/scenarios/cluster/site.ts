@@ -2,6 +2,7 @@
 import * as assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 
+import { OLDER_DOCKER_IMAGE } from "../../../../lab/api/catalog";
 import { ask } from "../../clients/account-api";
 import { failuresDuring, labAuthority, pageOf, provideProxy, PROXY, type Site } from "../../clients/https";
 import { poll } from "../../clients/poller";
@@ -15,12 +16,13 @@ import { awaiting } from "../../fixtures/public-images/images";
 import { keeper } from "../../fixtures/workloads";
 import { say } from "../../runner/make-world";
 import type { Scenario } from "../../runner/scenario";
+import { SLOWNESS } from "../../runner/slowness";
 import type { World } from "../../runner/world";
 import { killedWhen, removeLost } from "../failures/kills";
 import { managers, workers } from "./configs";
 
 /** Four times the half minute that the manual gives. */
-const LONGEST_OUTAGE_SECONDS = 120;
+const LONGEST_OUTAGE_SECONDS = 120 * SLOWNESS;
 /** An outage is over when this many requests in a row succeed, which takes them through every proxy to every task. */
 const STREAK = 50;
 
@@ -32,7 +34,11 @@ const shop = (VERSION = "1") => {
   return { stacks: { shop: { compose: JSON.stringify(fileOf(services, { volumes: { rows: null } })) } } };
 };
 const cloudInit = awaiting(...PROXY);
-const BARE = { managers: managers(3, { cloudInit }), workers: workers(1) };
+/** The worker's engine is upgraded later. The managers have the newest engine, and only reboot. */
+const BARE = {
+  managers: managers(3, { cloudInit }),
+  workers: workers(1, { image: String(OLDER_DOCKER_IMAGE) }),
+};
 const FIRST = { ...BARE, ingress: { domain: DOMAIN }, ...shop() };
 const REPLACED = { ...FIRST, managers: managers(3, { cloudInit, nodes: { 0: { revision: "r2" } } }) };
 
@@ -91,7 +97,6 @@ async function previewsAndGuards(world: World): Promise<void> {
 }
 
 async function updatesNodeByNode(world: World): Promise<void> {
-  // With SWARM_LAB_ENGINE, the nodes already have this version, which leaves only the reboot.
   const { newest } = await versions(world);
   // A reboot empties /run.
   for (const node of world.nodes) await must(world, node, "touch /run/since-boot /run/reboot-required");
