@@ -1,172 +1,114 @@
 /** Runs the end-to-end scenarios on a lab of their own: `npm run e2e -- --grep "<name>"`. */
 import "../../commands/common/broken-pipe";
 
-import { writeFile } from "node:fs/promises";
-
-import { Command, Option } from "commander";
+import * as path from "node:path";
 
 import { chooseKind, type Driver } from "../../lab/drivers";
-import type { SelectionOptions } from "./runner/case-selection";
-import { type Choice, choose, type Group, parseShard, queues } from "./runner/choose-scenarios";
-import { keptWorld, renewWorld, say, speedUpPulumi, withWorlds } from "./runner/make-world";
-import { Run } from "./runner/outcomes";
+import { choose } from "./runner/choose-scenarios";
+import { LAST_PASSES, LastPasses } from "./runner/last-passes";
+import { keptWorld, say, speedUpPulumi, withWorlds } from "./runner/make-world";
+import { labsOf, type Options, readOptions } from "./runner/options";
+import { type Outcome, Run } from "./runner/outcomes";
+import { Plan, WrongChoice } from "./runner/plan";
+import { ROOT, testedCommit } from "./runner/repository";
+import { runGroups } from "./runner/run-groups";
 import { runScenario } from "./runner/run-scenario";
-import type { World } from "./runner/world";
+import type { ListedScenario } from "./runner/scenario";
+import { SEED } from "./runner/seed";
+import { SLOWNESS } from "./runner/slowness";
+import { unusedIn } from "./runner/unused";
+import { recordUses } from "./runner/uses";
 import { GROUPS } from "./scenarios";
 
-interface Options extends Choice, SelectionOptions {
-  readonly results?: string;
-  readonly driver?: Driver["kind"];
-  readonly emptyAccount?: boolean;
-  readonly reuse?: boolean;
-  readonly lab: string;
-  readonly labs?: number;
-  readonly skips: boolean;
-  readonly topology?: string;
-  readonly verbose?: boolean;
-}
+const NAMES = GROUPS.flat().map(({ name }) => name);
 
 async function main(): Promise<void> {
-  const options = new Command("e2e")
-    .option("--grep <text...>", "only scenarios whose name has one of these texts", [""])
-    .option("--except <text...>", "no scenario whose name has one of these texts", [])
-    .option(
-      "--core",
-      "only the scenarios that are part of `npm run test:lab`; without the CLI there are no others",
-    )
-    .option("--gate", "only the short gate: the README's daily work on one cluster")
-    .addOption(
-      new Option(
-        "--long-gate",
-        "only the scenarios for the README's promises, the dead manager and the last upgrade",
-      ).conflicts("gate"),
-    )
-    .addOption(
-      new Option("--shard <k/n>", "only the k-th of n fixed parts")
-        .argParser(parseShard)
-        .default({ index: 1, count: 1 }, "1/1"),
-    )
-    .option("--no-skips", "fail if a scenario is skipped; in CI this is the default")
-    .option("--driver <kind>", "cli or rehearsal; default: the CLI where it is on PATH")
-    .option("--topology <file>", "write the picture that a scenario draws of a cluster into this SVG file")
-    .option("--lab <name>", "the lab to run on: two runs at once need one each", "e2e")
-    .option(
-      "--labs <count>",
-      "how many labs to use side by side; default: 3 with --core or --long-gate, else 1",
-      Number,
-    )
-    .addOption(
-      new Option(
-        "--results [file]",
-        "keep the outcomes in this file, and resume its run if that has the same code and driver",
-      ).preset(".e2e/results.json"),
-    )
-    .option("--empty-account", "begin in an account that has nothing, in place of one that others use, too")
-    .addOption(new Option("--case <name>", "only this case of one scenario").conflicts(["from", "results"]))
-    .addOption(
-      new Option("--from <step>", "only the steps of the guides from this one on").conflicts("results"),
-    )
-    .option("--keep", "keep the labs at the end, and the cluster of a failed scenario")
-    .addOption(
-      new Option("--reuse", "run --case or --from on the cluster that --keep has left").implies({
-        keep: true,
-      }),
-    )
-    .option("--verbose", "show what the driver prints")
-    .parse()
-    .opts<Options>();
+  const given = readOptions();
+  const options = { ...given, driver: await chooseKind(given.driver) };
+  const plan = await Plan.of(options, options.driver);
+  if (options.list) return void process.stdout.write(`${plan.describe(plan.next(() => true))}\n`);
+
   speedUpPulumi();
-  const driver = await chooseKind(options.driver);
-  const run = await Run.begin(driver, options.results);
-  const groups = runnable(options, driver).filter(group => !group.every(({ name }) => run.has(name)));
-  const labs = options.labs ?? (options.core || options.longGate ? 3 : 1);
+  const run = await Run.begin(options.driver, options.results);
+  const uses = path.join(ROOT, ".e2e", `${options.lab}.uses`);
+  if (options.versionRun) recordUses(uses, run.isResumed);
+  if (options.random) say(`To repeat these samples, set SEED=${SEED}.`);
+  await follow(plan, run, options);
+
+  say(`\n${run.table(NAMES)}`);
+  const left = plan.groups.flat().filter(({ name }) => !run.has(name)).length;
+  const reason = options.minutes
+    ? "they did not fit into the time"
+    : "their labs keep the clusters of failures";
+  if (left > 0) say(`${left} scenarios did not run, because ${reason}.`);
+  const verdicts = [
+    run.count("failed") === 0,
+    areSkipsAllowed(plan, run, options),
+    !options.versionRun || isAllUsed(uses, run),
+  ];
+  process.exitCode = verdicts.every(Boolean) ? 0 : 1;
+}
+
+/** Runs the plan's scenarios, and records their passes. */
+async function follow(plan: Plan, run: Run, options: Options): Promise<void> {
+  const commit = await testedCommit();
+  // The rehearsal and a single case show less than the scenario promises.
+  const isRecorded = options.driver === "cli" && !(options.case ?? options.from);
+  const finish = (outcome: Outcome) => {
+    run.add(outcome);
+    if (!isRecorded || outcome.result !== "passed") return;
+    const pass = {
+      seconds: outcome.seconds / SLOWNESS,
+      time: `${new Date().toISOString().slice(0, 16)}Z`,
+      commit,
+    };
+    LastPasses.record(path.join(ROOT, LAST_PASSES), outcome.name, pass, NAMES);
+  };
+  const isOpen = ({ name }: ListedScenario) => !run.has(name);
+  const isDue = (scenario: ListedScenario) => isOpen(scenario) && plan.hasTimeFor(scenario);
+
+  let groups = plan.next(isOpen);
   const [first] = groups.flat();
   if (options.reuse && first)
-    run.add(await runScenario(first, await keptWorld(options.lab, first.name, { ...options, driver })));
-  else
-    await withWorlds(options.lab, Math.min(labs, groups.length), { ...options, driver }, worlds =>
-      runAll(groups, worlds, run, { ...options, driver }),
-    );
-  say(`\n${run.table(GROUPS.flat().map(({ name }) => name))}`);
-  const left = groups.flat().filter(({ name }) => !run.has(name)).length;
-  if (left > 0) say(`${left} scenarios did not run, because their labs keep the clusters of failures.`);
-  // In CI, the only expected skips are those for a missing Pulumi CLI.
+    return finish(await runScenario(first, await keptWorld(options.lab, first.name, options)));
+
+  await withWorlds(options.lab, Math.min(labsOf(options), groups.length), options, async worlds => {
+    // If the scenarios were quicker than their recorded times, further ones fill the remaining minutes.
+    while (groups.length > 0) {
+      await runGroups(groups, worlds, { isDue, finish }, options);
+      groups = options.minutes ? plan.next(isOpen) : [];
+    }
+  });
+}
+
+/** In CI, the only expected skips are those for a missing Pulumi CLI. */
+function areSkipsAllowed(plan: Plan, run: Run, options: Options & { driver: Driver["kind"] }): boolean {
   const expected = /\bpulumi\b/.test(process.env.EXPECTED_SKIPS ?? "")
-    ? groups.flat().filter(({ skip }) => skip?.[driver]).length
+    ? plan.groups.flat().filter(({ skip }) => skip?.[options.driver]).length
     : 0;
   const allowed = !options.skips || options.gate ? 0 : process.env.CI ? expected : Infinity;
   if (run.count("skipped") > allowed)
     say("A skipped scenario fails the run in CI, with --gate, and with --no-skips.");
-  process.exitCode = run.count("failed") > 0 || run.count("skipped") > allowed ? 1 : 0;
+  return run.count("skipped") <= allowed;
 }
 
-/** Returns the chosen groups. The rehearsal runs only the core scenarios. */
-function runnable(options: Options, driver: Driver["kind"]): Group[] {
-  const asked = choose(GROUPS, options).flat();
-  if (asked.length === 0)
-    throw new Error(
-      `no scenario is chosen: the names are in tests/e2e/scenarios, and --grep takes plain text`,
-    );
-  const part = options.case ?? options.from;
-  if (options.reuse && !part) throw new Error("--reuse needs --case or --from");
-  if (part !== undefined && !/^[\w-]+$/.test(part))
-    throw new Error(`"${part}" is not the name of a case or step`);
-  if (part && asked.length > 1)
-    throw new Error(`--case and --from need one scenario, but --grep matches ${asked.length}`);
-  const groups = choose(GROUPS, { ...options, core: options.core ?? driver === "rehearsal" });
-  const left = asked.length - groups.flat().length;
-  const others = `${left} scenarios need the Pulumi CLI, and are left out`;
-  if (groups.length === 0 || (left > 0 && (!options.skips || options.gate || options.longGate)))
-    throw new Error(`${others}: install it, or choose others`);
-  if (left > 0) say(others);
-  return groups;
-}
-
-/** Runs the groups side by side, and then those that need the machine for themselves. Each group gets a new world. */
-async function runAll(
-  groups: readonly Group[],
-  worlds: readonly World[],
-  run: Run,
-  options: Options,
-): Promise<void> {
-  const { shared, alone } = queues(groups);
-  const postponed: (() => Promise<void>)[] = [];
-  /** The labs that keep the cluster of a failure, and run nothing else. */
-  const kept = new Set<string>();
-  const runOn = async (world: World, scenarios: Group) => {
-    for (const scenario of scenarios.filter(({ name }) => !run.has(name))) {
-      if (kept.has(world.lab.name)) return;
-      const outcome = await runScenario(scenario, world);
-      run.add(outcome);
-      if (options.keep && outcome.result === "failed") kept.add(world.lab.name);
-    }
-    if (options.topology && world.picture) await writeFile(options.topology, `${world.picture}\n`);
-  };
-  const work = async (first: World, queue: Group[], labs: number): Promise<void> => {
-    let world = first;
-    const next = () => (kept.has(world.lab.name) ? undefined : queue.shift());
-    for (let group = next(); group; group = next()) {
-      world = await renewWorld(world, labs, options);
-      const split = labs > 1 ? group.findIndex(scenario => scenario.alone) : -1;
-      await runOn(world, split < 0 ? group : group.slice(0, split));
-      if (split < 0) continue;
-      // The rest of the group keeps its cluster and its lab until the other labs are done.
-      const rest = group.slice(split);
-      postponed.push(() => runOn(world, rest).then(() => work(world, queue, 1)));
-      return;
-    }
-    // Idle droplets use the CPU, too. A failure here must not stop the other labs; this lab is removed at the end anyway.
-    if (!options.keep && (worlds.length > 1 || alone.length > 0))
-      await world
-        .deleteResources()
-        .catch((error: unknown) => say(`the lab "${world.lab.name}" could not be emptied: ${String(error)}`));
-  };
-  await Promise.all(worlds.map(world => work(world, shared, worlds.length)));
-  for (const resume of postponed) await resume();
-  for (const world of worlds) if (alone.length > 0) await work(world, alone, 1);
+/** Reports what a version's run has not used. That fails only a complete run. */
+function isAllUsed(uses: string, run: Run): boolean {
+  const unused = unusedIn(uses);
+  if (unused.length === 0) {
+    say("The run has started each command, and deployed each component.");
+    return true;
+  }
+  say(`Unused commands and components: ${unused.join(", ")}.`);
+  const isComplete = choose(GROUPS, { versionRun: true })
+    .flat()
+    .every(({ name }) => run.has(name));
+  if (isComplete) say("A version's run must use each of them. Add its use to a scenario of the long gate.");
+  return !isComplete;
 }
 
 main().catch((error: unknown) => {
-  say(error instanceof Error ? (error.stack ?? error.message) : String(error));
+  if (error instanceof WrongChoice) say(error.message);
+  else say(error instanceof Error ? (error.stack ?? error.message) : String(error));
   process.exitCode = 1;
 });

@@ -4,7 +4,9 @@ import * as path from "node:path";
 
 import { execa } from "execa";
 
+import { LAST_PASSES } from "../e2e/runner/last-passes";
 import { type Outcome, Run } from "../e2e/runner/outcomes";
+import { changedFiles } from "../e2e/runner/repository";
 
 const passed: Outcome = { name: "a cluster forms", seconds: 60, cpuSeconds: 31, result: "passed" };
 const failed: Outcome = { name: "up again", seconds: 9.96, result: "failed" };
@@ -58,4 +60,20 @@ test("a run starts over with another driver or after any change, and names files
   expect((await begin()).has(passed.name)).toBe(false);
   await writeFile(path.join(root, "components/new.ts"), "");
   await expect(begin()).rejects.toThrow("components/new.ts");
+});
+
+test("the file of last passes is no edit of the tested code", async () => {
+  await commit(LAST_PASSES, "before");
+  (await begin()).add(passed);
+  await writeFile(path.join(root, LAST_PASSES), "after");
+  expect((await begin()).has(passed.name)).toBe(true);
+});
+
+test("a change consists of the branch's commits, its edits and its new files", async () => {
+  await execa("git", ["branch", "--move", "main"], { cwd: root });
+  await execa("git", ["switch", "--create", "work"], { cwd: root });
+  await commit("committed.ts", "");
+  await commit(LAST_PASSES, "");
+  for (const name of ["components/swarm.ts", "new ü.ts"]) await writeFile(path.join(root, name), "two");
+  expect(await changedFiles(root)).toEqual(["committed.ts", "components/swarm.ts", "new ü.ts"]);
 });

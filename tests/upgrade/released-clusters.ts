@@ -170,7 +170,7 @@ const withBackups: Cluster = (world, use) =>
           await write(world, "shop_plain");
           assert.ok(world.driver instanceof CliDriver);
           const args = [...cli(path.join(released, "commands/cli.ts")), "volumes", "backup"];
-          await execa(process.execPath, args, { ...world.driver.place, timeout: 300_000 * world.labs });
+          await execa(process.execPath, args, { ...world.driver.place, timeout: 300_000 * world.patience });
           // No later backup can contain the file.
           await inContainer(world, "shop_plain", "rm /data/file");
         },

@@ -59,7 +59,7 @@ export function startCommand(
       ...place,
       all: true,
       reject: false,
-      timeout: LONGEST_MS * world.labs,
+      timeout: LONGEST_MS * world.patience,
       ...options,
       env: { ...place.env, ...options.env },
     } as TextOptions);
@@ -112,7 +112,7 @@ export async function swarm(
   const child = startCommand(world, args, {
     outputs: {},
     detached: Boolean(interruptAt),
-    ...(meanwhile && { timeout: LONGEST_BACKGROUND_MS * world.labs }),
+    ...(meanwhile && { timeout: LONGEST_BACKGROUND_MS * world.patience }),
     ...options,
   });
   if (interruptAt) interrupt(child, interruptAt);

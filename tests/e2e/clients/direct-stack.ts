@@ -37,7 +37,7 @@ export function deployDirectly(
   scripts = PLACE,
 ): Promise<SshResult> {
   const line = `mkdir -p swarm-stacks/${name} && cd swarm-stacks/${name} && python3 -ES ~/${scripts}/deploy-stack.py ${name}`;
-  return ssh(world.target(), line, stackInput(name, file, args), LONGEST_SECONDS * world.labs);
+  return ssh(world.target(), line, stackInput(name, file, args), LONGEST_SECONDS * world.patience);
 }
 
 /** A stack on the world's cluster. Its methods take the keys of services. */

@@ -165,7 +165,7 @@ export class UserProject {
       env: { ...this.environment, DIGITALOCEAN_API_URL: lab.endpoint },
       all: true,
       killDescendants: true,
-      timeout: LONGEST_MS * this.world.labs,
+      timeout: LONGEST_MS * this.world.patience,
     });
     run.all.on("data", (text: Buffer) => report(text.toString()));
     return (await run).stdout;

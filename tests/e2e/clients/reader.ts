@@ -133,7 +133,7 @@ export class Reader {
       [VALUE, this.world.lab.token],
       [/Do you want to perform this \w+\?|Continue.*\? \(yes\/no\)/, "yes"],
     ];
-    return this.terminal.paste(commands, answers, longestMs * this.world.labs);
+    return this.terminal.paste(commands, answers, longestMs * this.world.patience);
   }
 
   /** Types into the terminal, while a command runs. */
@@ -175,7 +175,7 @@ export class Reader {
       all: true,
       stdin: "ignore",
       killDescendants: true,
-      timeout: LONGEST * this.world.labs,
+      timeout: LONGEST * this.world.patience,
     });
     this.world.report(all);
     return stdout;
@@ -210,8 +210,9 @@ export class Reader {
   private get environment(): Record<string, string> {
     return {
       NODE_EXTRA_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?? "",
+      SWARM_USES: process.env.SWARM_USES ?? "",
       ...this.more,
-      NODE_OPTIONS: `${this.more.NODE_OPTIONS ?? ""} --require ${path.join(this.dir, "bin/fetch.js")}`,
+      NODE_OPTIONS: `${this.more.NODE_OPTIONS ?? process.env.NODE_OPTIONS ?? ""} --require ${path.join(this.dir, "bin/fetch.js")}`,
       // npm installs commands into the reader's own `bin`, with this machine's settings and cache.
       npm_config_prefix: this.dir,
       npm_config_userconfig: path.join(homedir(), ".npmrc"),

@@ -105,7 +105,7 @@ export async function damage(world: World, { hostname }: Pick<OutputNode, "hostn
     systemctl stop docker.socket docker
     for log in $logs; do printf %064d 0 | dd of=$log bs=1 seek=600 conv=notrunc,fsync; done
     systemctl reset-failed; systemctl start docker`;
-  const { code, stderr } = await world.lab.exec(hostname, ["bash", "-c", script], 120 * world.labs);
+  const { code, stderr } = await world.lab.exec(hostname, ["bash", "-c", script], 120 * world.patience);
   assert.ok(code === 0 || code === 9, stderr);
   return code === 0;
 }

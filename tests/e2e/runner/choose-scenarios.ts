@@ -1,63 +1,59 @@
-/** Chooses the scenarios of a run. */
-import { InvalidArgumentError } from "commander";
+/** Chooses the scenarios of a run by their names, their tiers and their topics. */
+import { RELEASED, type Version } from "../../upgrade/released-program";
+import { FOUND_FAULTS } from "../scenarios/found-faults";
+import type { Group, ListedScenario } from "./scenario";
+import { topicsOf } from "./topics";
 
-import type { Scenario } from "./scenario";
-
-/** Scenarios that run in order on one lab. The first one begins without a cluster. */
-export type Group = readonly Scenario[];
-
-/** One of several parts of all groups. `index` counts from 1. */
-export interface Shard {
-  readonly index: number;
-  readonly count: number;
-}
+/** The releases whose upgrades always run: the oldest, the first with backups, and the last. */
+const ALWAYS_UPGRADED = new Set([RELEASED[0], "0.6.0", RELEASED.at(-1)]);
+const DAY_MS = 86_400_000;
 
 export interface Choice {
   /** Only scenarios whose name has one of these texts. */
-  readonly grep: readonly string[];
+  readonly grep?: readonly string[];
   /** No scenario whose name has one of these texts. */
-  readonly except: readonly string[];
+  readonly except?: readonly string[];
   readonly core?: boolean;
   readonly gate?: boolean;
   readonly longGate?: boolean;
-  readonly shard: Shard;
+  readonly versionRun?: boolean;
+  /** Only the random samples, which are left out otherwise. */
+  readonly random?: boolean;
+  /** Only the upgrades from this release. */
+  readonly release?: Version;
+  /** Only scenarios that cover one of these files. */
+  readonly files?: readonly string[];
 }
 
-/** Reads the value of `--shard`. */
-export function parseShard(text: string): Shard {
-  const [, index = 0, count = 0] = /^(\d+)\/(\d+)$/.exec(text)?.map(Number) ?? [];
-  if (index < 1 || index > count) throw new InvalidArgumentError("Write 2/8 for the second of eight shards.");
-  return { index, count };
+/** Returns the release whose upgrades run on a day, beside those that always run. */
+export function furtherReleaseOn(day: Date): Version | undefined {
+  const further = RELEASED.filter(version => !ALWAYS_UPGRADED.has(version));
+  return further[Math.floor(day.getTime() / DAY_MS) % further.length];
 }
 
-/** Returns the chosen scenarios in their groups. A group's shard depends only on its place in the list. */
+/** Returns the chosen scenarios in their groups. */
 export function choose(groups: readonly Group[], choice: Choice): Group[] {
-  const { grep, except, core, gate, longGate, shard } = choice;
-  const has = (name: string, texts: readonly string[]) =>
-    texts.some(text => name.toLowerCase().includes(text.toLowerCase()));
-  const isChosen = (scenario: Scenario) =>
-    has(scenario.name, grep) &&
-    !has(scenario.name, except) &&
+  const { grep = [""], except = [], random = false, release } = choice;
+  const topics = choice.files && new Set(choice.files.flatMap(topicsOf));
+  const isChosen = (scenario: ListedScenario) =>
+    hasAny(scenario.name, grep) &&
+    !hasAny(scenario.name, except) &&
+    isInTiers(scenario, choice) &&
+    (scenario.random ?? false) === random &&
+    (release ? scenario.release === release : !scenario.release || ALWAYS_UPGRADED.has(scenario.release)) &&
+    (!topics || scenario.topics.some(topic => topics.has(topic)));
+  return groups.map(group => group.filter(isChosen)).filter(group => group.length > 0);
+}
+
+function isInTiers(scenario: ListedScenario, { core, gate, longGate, versionRun }: Choice): boolean {
+  const isInLongGate = scenario.gate === "long" || scenario.core === true;
+  return (
     (!core || scenario.core === true) &&
     (!gate || scenario.gate === "short") &&
-    (!longGate || scenario.gate === "long" || scenario.core === true);
-  return groups
-    .filter((_, i) => i % shard.count === shard.index - 1)
-    .map(group => group.filter(isChosen))
-    .filter(group => group.length > 0);
+    (!longGate || isInLongGate) &&
+    (!versionRun || isInLongGate || hasAny(scenario.name, FOUND_FAULTS))
+  );
 }
 
-/**
- * Returns the groups that run side by side, and those that run alone afterwards. A group that ends with a scenario that runs
- * alone keeps its lab idle until all other labs are done, so such a group starts last.
- */
-export function queues(groups: readonly Group[]): { shared: Group[]; alone: Group[] } {
-  const firstAlone = (group: Group) => group.findIndex(scenario => scenario.alone);
-  return {
-    shared: [
-      ...groups.filter(group => firstAlone(group) < 0),
-      ...groups.filter(group => firstAlone(group) > 0),
-    ],
-    alone: groups.filter(group => firstAlone(group) === 0),
-  };
-}
+const hasAny = (name: string, texts: readonly string[]) =>
+  texts.some(text => name.toLowerCase().includes(text.toLowerCase()));

@@ -9,9 +9,8 @@ import { type Lab, labDown, labStatus, labUp } from "../../../lab/lab";
 import { withCleanup } from "../../../lab/with-lab";
 import { Selection, type SelectionOptions, type Setup } from "./case-selection";
 import { keptSetup, removeCase, uploadScripts } from "./kept-cluster";
+import { ROOT } from "./repository";
 import { World } from "./world";
-
-const ROOT = path.resolve(__dirname, "../../..");
 
 /** After Ctrl-C, scenarios still run until the process exits. They must neither start a lab nor report their failures. */
 let isInterrupted = false;

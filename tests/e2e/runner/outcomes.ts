@@ -2,9 +2,8 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
-import { execa } from "execa";
-
 import type { Driver } from "../../../lab/drivers";
+import { git, ROOT, uncommittedEdits } from "./repository";
 
 /** The outcome of a scenario or a walk. */
 export interface Outcome {
@@ -44,11 +43,7 @@ export class Run {
    *
    * @param root - The repository's folder.
    */
-  public static async begin(
-    driver: Driver["kind"],
-    file?: string,
-    root = path.resolve(__dirname, "../../.."),
-  ): Promise<Run> {
+  public static async begin(driver: Driver["kind"], file?: string, root = ROOT): Promise<Run> {
     if (file === undefined) return new Run({ driver, program: "", seconds: 0, outcomes: [] });
     const program = await idOf(root);
     const kept = existsSync(file) ? (JSON.parse(readFileSync(file, "utf8")) as Kept) : undefined;
@@ -58,6 +53,11 @@ export class Run {
 
   public count(result: Outcome["result"]): number {
     return this.outcomes.filter(outcome => outcome.result === result).length;
+  }
+
+  /** Whether the run goes on with the outcomes of an interrupted run. */
+  public get isResumed(): boolean {
+    return this.before.outcomes.length > 0;
   }
 
   /** Returns whether this name has an outcome, also from before an interruption. */
@@ -109,8 +109,7 @@ export class Run {
  * @throws If there are uncommitted edits: the ID would not identify the tested code.
  */
 async function idOf(root: string): Promise<string> {
-  const git = async (...args: readonly string[]) => (await execa("git", args, { cwd: root })).stdout;
-  const edits = await git("status", "--porcelain");
+  const edits = await uncommittedEdits(root);
   if (edits) throw new Error(`commit these edits first, so that the results say what they are of:\n${edits}`);
-  return git("rev-parse", "HEAD^{tree}");
+  return git(["rev-parse", "HEAD^{tree}"], root);
 }

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import * as path from "node:path";
 
 import { hasReleased, type Version } from "../../upgrade/released-program";
+import type { Topic } from "./topics";
 import type { World } from "./world";
 
 /** One promise of the project, and the test of it. */
@@ -13,6 +14,10 @@ export interface Scenario {
   readonly core?: boolean;
   /** The gate that it is part of: `--gate` runs the short one, and `--long-gate` the long one with all core scenarios. */
   readonly gate?: "short" | "long";
+  /** Whether it tries a random sample. It then runs only with `--random`, because a repeated sample finds nothing new. */
+  readonly random?: boolean;
+  /** The release that it upgrades from, if each release has such a scenario. Most releases run only with `--release`. */
+  readonly release?: Version;
   /** `new`: it starts in an account that has nothing, not even a default VPC. @default one that others use, too */
   readonly account?: "new";
   /** Whether it runs while no other scenario does, for example because a busy machine would make its requests fail. */
@@ -22,6 +27,15 @@ export interface Scenario {
   /** Throws if the promise is not kept. */
   readonly run: (world: World) => Promise<void>;
 }
+
+/** A scenario as scenarios/index.ts lists it. */
+export interface ListedScenario extends Scenario {
+  /** What it covers. `--changed` chooses the scenarios by their topics. */
+  readonly topics: readonly [Topic, ...Topic[]];
+}
+
+/** Scenarios that run in order on one lab. The first one begins without a cluster. */
+export type Group = readonly ListedScenario[];
 
 /** Returns the scenario as a part of the long gate. */
 export const inLongGate = (scenario: Scenario): Scenario => ({ ...scenario, gate: "long" });

@@ -19,6 +19,8 @@ import { ssh, type SshResult, type SshTarget } from "../../../lab/ssh";
 import { unlessOvertaken } from "../clients/refused";
 import { inProject } from "../fixtures/with-stacks";
 import { Selection } from "./case-selection";
+import { SLOWNESS } from "./slowness";
+import { recordComponents } from "./uses";
 
 /** The time limit of a command on a node, on a machine with one lab. */
 const COMMAND_SECONDS = 60;
@@ -61,10 +63,15 @@ export class World {
     public readonly report: (text: string) => void,
     /** The folder of the driver's files. */
     public readonly dir: string,
-    /** How many labs share this machine. Time limits are multiplied by it. */
+    /** How many labs share this machine. */
     public readonly labs: number,
     public readonly selection = new Selection(),
   ) {}
+
+  /** The factor by which time limits are multiplied. */
+  public get patience(): number {
+    return this.labs * SLOWNESS;
+  }
 
   public get driver(): Driver {
     return this.otherDriver ?? this.ownDriver;
@@ -116,6 +123,7 @@ export class World {
     const result = await this.selection.once("up", () =>
       this.keepLog(this.driver.up(config, { onOutput: this.report, ...options })),
     );
+    recordComponents(result.steps);
     this.upToDateWith = this.driver;
     this.askedFor = config;
     this.selection.setup.outputs = result.outputs;
@@ -223,7 +231,7 @@ export class World {
   /** Runs a command on a manager over SSH. The command must succeed. */
   public async on(address: string, command: string, stdin = ""): Promise<string> {
     const result = await unlessOvertaken(() =>
-      ssh(this.target(address), command, stdin, COMMAND_SECONDS * this.labs),
+      ssh(this.target(address), command, stdin, COMMAND_SECONDS * this.patience),
     );
     assert.equal(result.code, 0, `"${command}" on ${address}: ${result.stderr}`);
     return result.stdout.trim();
@@ -232,7 +240,7 @@ export class World {
   /** Runs a command inside a droplet, bypassing SSH and the firewall. */
   public async inside(node: Pick<OutputNode, "hostname">, command: string): Promise<SshResult> {
     return unlessOvertaken(() =>
-      this.lab.exec(node.hostname, ["bash", "-c", command], COMMAND_SECONDS * this.labs),
+      this.lab.exec(node.hostname, ["bash", "-c", command], COMMAND_SECONDS * this.patience),
     );
   }
 
@@ -243,7 +251,7 @@ export class World {
    */
   public async eventually(seconds: number, what: string, attempt: () => Promise<unknown>): Promise<void> {
     let reason = "";
-    const timeoutMs = seconds * 1000 * this.labs;
+    const timeoutMs = seconds * 1000 * this.patience;
     await waitFor({ what, timeoutMs, intervalMs: 500, advice: () => reason }, async () => {
       try {
         await attempt();

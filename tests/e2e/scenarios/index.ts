@@ -1,5 +1,5 @@
 import { SHORT_GATE } from "../gate/gate";
-import { inLongGate, type Scenario } from "../runner/scenario";
+import { type Group, inLongGate, type ListedScenario, type Scenario } from "../runner/scenario";
 import { ACCOUNT } from "./account/account";
 import { LEFTOVERS } from "./account/leftovers";
 import { REAL_API } from "./account/real-api/scenarios";
@@ -73,7 +73,7 @@ import { INGRESS_SCENARIOS } from "./ingress/ingress";
 import { DOCS } from "./manual/docs";
 import { EXAMPLES } from "./manual/examples";
 import { FIRST_EXAMPLE } from "./manual/first-example";
-import { GUIDES } from "./manual/guides";
+import { GUIDES, PROJECT_UPGRADES } from "./manual/guides";
 import { INSTALLED } from "./manual/installed";
 import { PROCEDURES } from "./manual/procedures";
 import { TEAM } from "./manual/team";
@@ -109,110 +109,130 @@ import { STACKS } from "./stacks/stacks";
 import { UPGRADE } from "./upgrades/upgrade";
 import { UPGRADE_RELEASES } from "./upgrades/upgrade-releases";
 
-/** Splits scenarios into groups of `size`, so that several labs can share them. */
-const inParts = (scenarios: readonly Scenario[], size: number) =>
-  Array.from({ length: Math.ceil(scenarios.length / size) }, (_, i) =>
-    scenarios.slice(i * size, (i + 1) * size),
-  );
+type Topics = ListedScenario["topics"];
 
-/**
- * The groups of scenarios. Each group begins without a cluster. Its scenarios run in order, each from the cluster that the previous
- * one left. The longest groups come first, so that no lab is still busy with one at the end.
- */
-export const GROUPS: readonly (readonly Scenario[])[] = [
-  REPAIR,
+/** Returns a group of scenarios that cover these topics of runner/topics.ts. */
+const about = (topics: Topics, ...scenarios: readonly Scenario[]): Group =>
+  scenarios.map(scenario => ({ ...scenario, topics }));
+
+/** Like {@link about}, but gives each scenario a group of its own, so that several labs can share them. */
+const eachAbout = (topics: Topics, ...scenarios: readonly Scenario[]): Group[] =>
+  scenarios.map(scenario => about(topics, scenario));
+
+/** Each group begins without a cluster. Its scenarios run in order, each from the cluster that the previous one left. */
+export const GROUPS: readonly Group[] = [
+  about(["basics", "init", "deploy", "rollback"], SHORT_GATE),
+
+  // The account
+  about(["account"], ...ACCOUNT),
+  about(["account"], inLongGate(LEFTOVERS)),
+  ...eachAbout(["account"], ...REAL_API, ...TEAM_ACCOUNT),
+  ...eachAbout(["init"], ...SMOKE),
+
+  // The cluster
+  about(["basics", "joins", "account"], ...FORMS),
+  about(["basics"], ...ERRORS),
+  about(["basics", "guards"], PLANS),
+  about(["basics", "package"], ...PROJECTS),
+  about(["joins", "removals"], ...CHANGES),
+  about(["joins", "removals", "rollouts"], ...SITE),
+  about(["joins", "removals"], ...RECONCILE),
+  about(["joins"], ...ROTATIONS),
+  about(["removals"], ...WORSE_OFF),
+  about(["removals", "guards"], ...DESTROY),
+  about(["guards"], DELETION_PROTECTION),
+  about(["guards", "volumes"], PROTECTED_REMOVAL),
+  about(["releases", "rollouts", "status"], ...MESH),
+  ...eachAbout(["guards"], ...FIXED_SETTINGS, ...NEW_DROPLETS, ...LAST_STATE),
+  ...eachAbout(["account", "boot"], ...POOLS),
+  ...eachAbout(["ssh"], ...ACCESS),
+  about(["joins", "removals", "ssh"], OWN_HOSTS),
+
+  // Hosts
+  about(["boot"], ...STOCK),
+  about(["boot"], ...HOSTS),
+  about(["boot"], ...CLOUD_INITS),
+  about(["boot", "joins"], ...FIRST_BOOTS),
+  about(["boot", "joins"], ...HOST_FIREWALLS),
+  about(["boot", "removals"], ...NODE_VOLUMES),
+  about(["boot"], ...PREPARED_IMAGE.map(inLongGate)),
+  ...eachAbout(["boot"], ...INTERRUPTED_BOOTS),
+  ...eachAbout(["joins", "removals", "dockerApi"], ...ENGINES),
+  ...eachAbout(["rollouts"], ...ROLLOUTS),
+
+  // Failures
+  about(["repair", "status"], ...REPAIR),
+  about(["joins", "removals"], ...STRUCK),
+  about(["joins", "removals"], ...FAULTS),
+  about(["joins", "removals"], ...KILLS),
+  about(["joins", "removals"], ...WALKS),
+  about(["guards", "removals"], REVERTS),
+  ...eachAbout(["recovery", "removals"], ...RECOVERY, ...LOST_HOSTS),
+  ...eachAbout(["recovery", "autolock"], ...SURVIVED),
+  ...eachAbout(["swarmBackups"], ...BACKUPS),
+
+  // Security
+  about(["account", "boot", "ssh"], ...SECURITY, ...CONTAINERS, ...CREDENTIALS),
+  about(["autolock", "joins"], ...CONTROL_PLANE),
+  about(["dockerApi"], ...DOCKER_API),
+  about(["basics"], ...SECRETS),
+  about(["account"], ...PLANES),
+  about(["account"], ...LIFETIME),
+  ...eachAbout(["tunnel"], ...ENCRYPTED_NETWORKS),
+
+  // Stacks and their releases
   [
-    RANDOM_EDITS,
-    inLongGate(FORWARD),
-    ...[RELEASE_ORDER, RELEASE_FAILURES, ...VOLUME_RULES, ...LIFECYCLE_RULES].map(inLongGate),
-    ...ROOM_AND_DRAINS,
-    SPREAD,
-    ...RULES_IN_PULUMI,
+    ...about(["releases"], RANDOM_EDITS),
+    ...about(["forward"], inLongGate(FORWARD)),
+    ...about(["releases"], ...[RELEASE_ORDER, RELEASE_FAILURES].map(inLongGate)),
+    ...about(["releases", "volumes"], ...VOLUME_RULES.map(inLongGate)),
+    ...about(["releases"], ...LIFECYCLE_RULES.map(inLongGate)),
+    ...about(["releases", "removals"], ...ROOM_AND_DRAINS),
+    ...about(["releases"], SPREAD),
+    ...about(["releases", "stacks"], ...RULES_IN_PULUMI),
   ],
-  ...inParts([...GUIDES, ...FIRST_EXAMPLE, ...DEVELOPMENT_FILES, ...DOCS], 1),
-  [PROCEDURES],
-  [RAILS],
-  [OWN_HOSTS],
-  [SHORT_GATE],
-  [STATUS],
-  FORMS,
-  ...inParts(LEDGERS, 1),
-  MESH,
-  ...inParts([FIRST_SHOP, ...FIRST_HOUR, BUILD_CONTEXTS, ...INGRESS_SCENARIOS, GROWTH, ...ISOLATION], 1),
-  ...inParts(
-    [
-      ...UNATTENDED,
-      ...TRUTHFUL_ALERTS,
-      ...RECOVERY,
-      ...VOLUME_BACKUPS,
-      VOLUME_RESTORES,
-      VOLUME_DOUBTS,
-      DUMPS,
-    ],
-    1,
-  ),
-  STRUCK,
-  ERRORS,
-  CHANGES,
-  WORSE_OFF,
-  FAULTS,
-  STACKS,
-  ...inParts([RELEASE_VISITORS, COMPOSE_APPLICATIONS, ...RELEASES], 1),
-  STACK_CHANGES,
-  SPECS,
-  LOCAL_PATHS,
-  WRITTEN_FILES,
-  LIKE_COMPOSE,
-  SITE,
-  ...inParts([...UPGRADE, ...UPGRADE_RELEASES], 1),
-  ...inParts(DATA, 1),
-  ...inParts(BLOCK_DATA, 1),
-  ...inParts(VOLUME_COMMANDS, 1),
-  ...inParts([...FIXED_SETTINGS, ...NEW_DROPLETS, ...CONSOLE, ...LAST_STATE, ...ADVICE, PLANS], 1),
-  ...inParts(POOLS, 1),
-  VOLUME_SNAPSHOTS,
-  IMAGE_CLEANUP,
-  LOGS,
-  ...inParts(IMAGE_STORE, 1),
-  ...inParts(ROLLBACK, 1),
-  [HAZARDS],
-  ...inParts(SURVIVED, 1),
-  WALKS,
-  ACCOUNT,
-  ...inParts([...REAL_API, ...TEAM_ACCOUNT], 1),
-  ...inParts(ACCESS, 1),
-  PROJECTS,
-  INSTALLED,
-  [DEPLOY],
-  [CONFIRMATION],
-  ...inParts(ROLLOUTS, 1),
-  RECONCILE,
-  KILLS,
-  [REVERTS],
-  [...SECURITY, ...CONTAINERS, ...CREDENTIALS],
-  ...inParts(INTERRUPTED_BOOTS, 1),
-  ...inParts(ENCRYPTED_NETWORKS, 1),
-  CONTROL_PLANE,
-  DOCKER_API,
-  ...inParts(EXAMPLES, 1),
-  ...inParts([...SMOKE, WORKFLOW, ...TEAM], 1),
-  STOCK,
-  NODE_VOLUMES,
-  HOSTS,
-  ...inParts(LOST_HOSTS, 1),
-  ...inParts(ENGINES, 1),
-  COMMANDS.map(inLongGate),
-  ROTATIONS,
-  CLOUD_INITS,
-  ...inParts(BACKUPS, 1),
-  HOST_FIREWALLS,
-  SECRETS,
-  PREPARED_IMAGE.map(inLongGate),
-  DESTROY,
-  [inLongGate(LEFTOVERS)],
-  [DELETION_PROTECTION],
-  [PROTECTED_REMOVAL],
-  FIRST_BOOTS,
-  PLANES,
-  LIFETIME,
+  about(["stacks", "releases"], ...STACKS),
+  about(["compose", "releases"], ...STACK_CHANGES),
+  about(["compose"], ...SPECS),
+  about(["compose"], ...LOCAL_PATHS),
+  about(["compose", "commands", "logs"], ...LIKE_COMPOSE),
+  ...eachAbout(["compose"], ...ISOLATION),
+  ...eachAbout(["releases"], RELEASE_VISITORS, COMPOSE_APPLICATIONS, ...RELEASES),
+  ...eachAbout(["rollback"], ...ROLLBACK),
+  about(["releases", "jobs", "files", "ingress", "init"], RAILS),
+
+  // Images and the ingress
+  about(["images"], ...IMAGE_CLEANUP),
+  ...eachAbout(["images"], BUILD_CONTEXTS, HAZARDS, ...IMAGE_STORE),
+  ...eachAbout(["ingress", "images"], FIRST_SHOP, ...FIRST_HOUR),
+  ...eachAbout(["ingress"], ...INGRESS_SCENARIOS, GROWTH),
+
+  // Data
+  about(["files"], ...WRITTEN_FILES),
+  about(["volumeBackups"], ...VOLUME_SNAPSHOTS),
+  ...eachAbout(["volumes", "removals"], ...DATA, ...LEDGERS),
+  ...eachAbout(["volumes", "guards"], ...BLOCK_DATA),
+  ...eachAbout(["volumes"], ...VOLUME_COMMANDS),
+  ...eachAbout(["volumeBackups"], ...VOLUME_BACKUPS, VOLUME_RESTORES, VOLUME_DOUBTS, DUMPS),
+
+  // Commands
+  about(["commands", "status", "ssh", "autolock"], ...COMMANDS.map(inLongGate)),
+  about(["status"], STATUS),
+  about(["logs"], ...LOGS),
+  about(["deploy"], DEPLOY),
+  about(["deploy", "stacks"], CONFIRMATION),
+  ...eachAbout(["status", "guards"], ...CONSOLE, ...ADVICE),
+  ...eachAbout(["alerts", "jobs"], ...UNATTENDED, ...TRUTHFUL_ALERTS),
+  ...eachAbout(["init"], ...DEVELOPMENT_FILES),
+
+  // The manual
+  about(["init", "package"], ...INSTALLED),
+  about(["guides"], PROCEDURES),
+  ...eachAbout(["guides", "init"], ...GUIDES, ...FIRST_EXAMPLE),
+  ...eachAbout(["guides", "package"], ...DOCS),
+  ...eachAbout(["examples"], ...EXAMPLES),
+  ...eachAbout(["examples", "ssh"], WORKFLOW),
+  ...eachAbout(["stacks", "rollback"], ...TEAM),
+
+  ...eachAbout(["upgrades"], ...UPGRADE, ...UPGRADE_RELEASES, ...PROJECT_UPGRADES),
 ];

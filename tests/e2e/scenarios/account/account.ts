@@ -112,22 +112,6 @@ export const ACCOUNT: readonly Scenario[] = [
     },
   },
   {
-    name: "address pools that overlap the region's own VPC are refused before there is a swarm, and the next up succeeds",
-    async run(world) {
-      const [home] = (await vpcs(world)).filter(vpc => vpc.default && vpc.region === "fra1");
-      assert.ok(home, "fra1 has no default VPC");
-      const log = await world.upFails({ ...ONE_NODE, swarm: { addressPools: ["10.96.0.0/11"] } });
-      assert.match(
-        log,
-        new RegExp(
-          `manager-0: error: the address pool 10\\.96\\.0\\.0/11 overlaps ${home.ip_range.replaceAll(".", "\\.")}, which this host reaches through eth1: .* swarm\\.addressPools`,
-        ),
-      );
-      await world.up(ONE_NODE);
-      await wellFormed(world);
-    },
-  },
-  {
     name: "two stacks with the defaults run side by side, and neither touches the other",
     async run(world) {
       await world.ensure(ONE_NODE);

@@ -223,7 +223,7 @@ class Trials {
       `pulumi ${command} --stack lab --color never --non-interactive`.split(" "),
       // The runner of the scenarios makes Go collect less often than it does for users.
       { cwd: dir, env: { ...env, GOGC: "100" } },
-      { seconds: HANG_SECONDS * world.labs, megabytes: MOST_MEGABYTES },
+      { seconds: HANG_SECONDS * world.patience, megabytes: MOST_MEGABYTES },
     );
   }
 }

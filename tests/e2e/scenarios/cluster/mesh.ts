@@ -20,6 +20,7 @@ import { shop } from "../../fixtures/shop";
 import { stacks, WITH_STACKS } from "../../fixtures/with-stacks";
 import { say } from "../../runner/make-world";
 import { lastOfItsCluster, type Scenario, Skipped } from "../../runner/scenario";
+import { SLOWNESS } from "../../runner/slowness";
 import type { World } from "../../runner/world";
 import { managers, workers } from "./configs";
 
@@ -77,10 +78,11 @@ const onEachNode = (world: World, port: number, title = "") =>
     world.nodes.map(node => [`${title}${node.name}`, `http://${node.publicAddress}:${port}/`]),
   );
 
-/** Makes the cluster, and returns the log. A busy emulated node misses Docker's usual heartbeat of 5 s, and then loses its tasks. */
+/** Makes the cluster, and returns the log. */
 async function create(world: World, config: Readonly<Record<string, unknown>>): Promise<string> {
   const { log } = await world.up(config);
-  await world.onControl("docker swarm update --dispatcher-heartbeat 30s");
+  // A busy emulated node misses Docker's usual heartbeat of 5 s, and then loses its tasks.
+  if (SLOWNESS > 1) await world.onControl("docker swarm update --dispatcher-heartbeat 30s");
   return log;
 }
 
@@ -120,7 +122,6 @@ async function showLostContacts(world: World): Promise<void> {
 export const MESH: readonly Scenario[] = [
   mesh("a published port answers on every node, unless the firewall closes it; the guard holds", answers),
   mesh("`status` names the cause of a silent site", silentSites),
-  mesh("port 22 and the swarm's ports are refused before anything is lost", reservedPorts),
   mesh("a deployment loses no request, with one replica and with two", deployments),
   mesh("an application reaches PostgreSQL by its virtual address, and UDP is answered", application),
   lastOfItsCluster(mesh("behind a load balancer no request fails while nodes change", changes)),
@@ -219,18 +220,6 @@ async function silentSites(world: World): Promise<void> {
   assert.doesNotMatch(said, /overlay networks|7946|NAT rules/);
 }
 
-async function reservedPorts(world: World): Promise<void> {
-  await withCluster(world);
-  const services = () => world.onControl("docker service ls --format '{{.Name}} {{.Replicas}}'");
-  const before = await services();
-  const git = { ...server(0, 1), ports: ["22:22", "2377:1", "7946:2", "7946:2/udp", "4789:3/udp"] };
-  const log = await world.upFails(withSite({ ...SITE, git }));
-  for (const port of ["22/tcp", "2377/tcp", "7946/tcp", "7946/udp", "4789/udp"])
-    assert.ok(log.includes(`the nodes need ${port} for`), port);
-  assert.equal(await services(), before);
-  for (const url of Object.values(onEachNode(world, 8080))) assert.match(await pageAt(url), /^1 /);
-}
-
 const ECHO = `import socket
 s = socket.socket(type=socket.SOCK_DGRAM)
 s.bind(("", 5000))
@@ -266,7 +255,7 @@ async function application(world: World): Promise<void> {
   const urls = onEachNode(world, 80);
   // A deployment slows an emulated machine down, and PostgreSQL would never catch up with a backlog of requests.
   // The price of this limit is that a short outage goes unnoticed while a request waits.
-  const mostOpen = 1;
+  const mostOpen = SLOWNESS > 1 ? 1 : Infinity;
   assert.deepEqual(await failingUrls("a release with a migration", urls, () => deploy(2), mostOpen), []);
   for (const url of Object.values(urls)) assert.equal(await pageAt(url), "2 ('Swarm', 5)");
   for (const { publicAddress } of world.nodes) {

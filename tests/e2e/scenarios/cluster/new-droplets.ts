@@ -1,9 +1,8 @@
 import * as assert from "node:assert/strict";
 
+import { limitDroplets } from "../../clients/account-api";
 import { ask, askToAct, limitDroplets } from "../../clients/account-api";
 import { command } from "../../clients/commands";
-import { createDroplet } from "../../fixtures/plain-droplet";
-import { removeDroplets } from "../../fixtures/prepared-droplet";
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers } from "./configs";
@@ -60,23 +59,6 @@ export const NEW_DROPLETS: readonly Scenario[] = [
       const { log } = await world.up(cluster({ size: "s-2vcpu-4gb", revision: "r2" }));
       assert.match(log, /warning: could not read the sizes from DigitalOcean.* the scope `sizes:read`/);
       await world.lab.clearFaults();
-    },
-  },
-  {
-    name: "successors: a volume that another droplet has is named before a droplet is made",
-    async run(world) {
-      const wanted = { name: "theirs", region: "fra1", size_gigabytes: 1, filesystem_type: "ext4" };
-      const { volume } = await ask<{ volume: { id: string } }>(world, "POST", "volumes", wanted);
-      const holder = await createDroplet(world, "holder", { volumes: [{ id: volume.id }] });
-      const config = { ...cluster({ volumes: { data: { existing: volume.id } } }), region: "fra1" };
-      const log = await world.upFails(config);
-      assert.match(log, new RegExp(`attached to the droplet holder.* detach ${volume.id} ${holder}`));
-      assert.equal((await world.lab.droplets()).length, 1);
-      await world.eventually(60, "the volume to be detached", () =>
-        askToAct(world, `volumes/${volume.id}`, { type: "detach", droplet_id: holder }),
-      );
-      await removeDroplets(world, ["holder"]);
-      await world.up(config);
     },
   },
 ];

@@ -1,4 +1,4 @@
-/** Runs the less common commands once on the README's example, so that the long gate finds a broken command. */
+/** Runs the less common commands once on the README's example, so that a version's run finds a broken command. */
 import * as assert from "node:assert/strict";
 
 import { pageOf } from "../../clients/https";

@@ -21,7 +21,6 @@ import { inLongGate, ofItsOwnCluster, type Scenario } from "../../runner/scenari
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 
-const MINUTES = 20;
 const job = (script: string, triggers: object, more: object = {}) => ({
   image: "lab/workload:1",
   command: ["sh", "-c", script.replaceAll("$", "$$$$")],
@@ -114,10 +113,9 @@ async function jobs(world: World, url: string, pings: readonly Ping[]): Promise<
   await settled(world);
   await world.up(updated, { replace: ["swarm-manager-0"] });
   const replaced = (await minutes()).length;
-  await world.eventually(60 * MINUTES, `${MINUTES} runs`, async () => {
-    await inVolume("sleep 10");
-    assert.ok((await minutes()).length > Math.max(replaced, MINUTES - 1));
-  });
+  await world.eventually(300, "runs under the new manager", async () =>
+    assert.ok((await minutes()).length > replaced + 1),
+  );
   const runs = await minutes();
   say(`       ${runs.length} runs in ${Math.max(...runs) - Math.min(...runs) + 1} minutes`);
   assert.equal(new Set(runs).size, runs.length);

@@ -4,7 +4,6 @@ import { gzipSync } from "node:zlib";
 import { command } from "../../clients/commands";
 import { lose } from "../../clients/swarm";
 import { must } from "../../faults/fault";
-import { AppStack } from "../../fixtures/app-stack";
 import {
   containerOf,
   containersOf,
@@ -19,7 +18,6 @@ import { provideBusybox } from "../../fixtures/public-images/images";
 import { stacks, withStacks } from "../../fixtures/with-stacks";
 import { keeper } from "../../fixtures/workloads";
 import type { Scenario } from "../../runner/scenario";
-import { failing } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 
 const cluster = (pool: object = {}) => ({ managers: managers(1), workers: workers(2, pool) });
@@ -261,24 +259,5 @@ export const DATA: readonly Scenario[] = [
     await world.up(anew(2));
     await hasFile(world, "shop_db");
     assert.match(await world.upFails(anew(1)), REFUSED);
-  }),
-  withStacks("ports: a service cannot take SSH or a port of the swarm", async world => {
-    const base = { managers: managers(1), workers: {}, swarm: { listenPort: 3377 } };
-    const publishing = (port: unknown) => ({ services: { git: keeper("", { volumes: [], ports: [port] }) } });
-    const log = await failing(
-      "preview",
-      world.driver.preview(world.config({ ...base, ...stacks({ shop: { compose: publishing("22:22") } }) })),
-    );
-    assert.match(log, /services.git.ports: the nodes need 22\/tcp for SSH.* as in "20022:22"/);
-    await world.up(base);
-    // Only the manager knows the ports of another project's cluster.
-    const app = new AppStack(world);
-    for (const port of ["3370-3379:3370-3379", { target: 1, published: 4789, protocol: "udp", mode: "host" }])
-      assert.match(
-        await app.upFails(publishing(port)),
-        /nothing was changed:\s+- services.git.ports: the nodes need/,
-      );
-    await app.up(publishing("20022:22"));
-    await app.destroy();
   }),
 ];

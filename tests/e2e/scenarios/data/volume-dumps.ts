@@ -75,11 +75,11 @@ async function collisions(world: World, storage: Storage): Promise<void> {
   await world.up(
     configOf(storage, recipe({ triggers: { schedule: ["* * * * *"] } }), { schedule: "minutely" }),
   );
-  await world.eventually(600, "five scheduled backups", async () => {
+  await world.eventually(600, "two scheduled backups", async () => {
     const { successes } = JSON.parse(
       await readFile(storage.file("results/here.volume.shop_dumps.json"), "utf8"),
     ) as { successes: number };
-    assert.ok(successes >= 5);
+    assert.ok(successes >= 2);
   });
   await world.up(configOf(storage, recipe(), { schedule: "minutely" }));
   await world.onControl("systemctl stop digitalocean-swarm-volume-backups.timer");

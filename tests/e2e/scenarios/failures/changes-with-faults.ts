@@ -74,7 +74,7 @@ async function strike(
     const run = end(world.up(config, { kill: kill.signal, onOutput }));
     const { at } = fault;
     if (at !== undefined) {
-      await waitFor({ what: `up to say "${at}"`, timeoutMs: 120_000 * world.labs }, () =>
+      await waitFor({ what: `up to say "${at}"`, timeoutMs: 120_000 * world.patience }, () =>
         Promise.resolve(log.includes(at) || undefined),
       );
       heal = await fault.inject(world, first);

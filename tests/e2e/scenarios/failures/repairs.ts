@@ -64,23 +64,6 @@ export const FAULTS: readonly Scenario[] = [
     { from: GROWN },
   ),
   faulty(
-    "a worker that was broken into gives another's node ID: it is named, and takes nobody with it",
-    async world => {
-      const [victim, impostor] = [world.node("worker-1"), world.node("worker-2")];
-      const lie = `#!/bin/sh\necho active false ${victim.nodeId} -\n`;
-      const install = `cat > /usr/local/bin/docker <<'END'\n${lie}END\nchmod +x /usr/local/bin/docker`;
-      assert.equal((await world.inside(impostor, install)).code, 0);
-      const log = await world.upFails({ ...GROWN, swarm: { reconcile: "broken-into" } });
-      assert.match(log, /worker-2: error: has the node ID of worker-1/);
-      const config = { ...BASE, swarm: { reconcile: "broken-into" } };
-      // The swarm cannot check the droplet under another node's ID.
-      assert.match(await world.upFails(config), new RegExp(`${impostor.hostname} may have data`));
-      await world.up({ ...config, deleteData: [impostor.hostname] });
-      assert.equal(world.node("worker-1").nodeId, victim.nodeId);
-    },
-    { from: REJOINED },
-  ),
-  faulty(
     "a join as a manager that fails halfway: the next try joins, and the node that it left is removed",
     async world => {
       await hideNextManager(world, world.node("manager-0"));

@@ -6,28 +6,15 @@ import { members, wellFormed } from "../../clients/swarm";
 import { must } from "../../faults/fault";
 import { DEAF, drop } from "../../faults/network";
 import type { Scenario } from "../../runner/scenario";
+import { SEED } from "../../runner/seed";
 import { BASE, managers, workers } from "../cluster/configs";
 
-/** The seed of the scenario's walk. `npm run walk -- --seed N` runs other walks. */
-const SEED = 3;
 const STEPS = 12;
 
 const reconciled = (value: string) => ({ ...BASE, swarm: { reconcile: value } });
 
 /** Faults that walks have found, and that no other scenario shows. */
 const FOUND: readonly Scenario[] = [
-  {
-    name: "another generation, and in the same up another revision of all managers: no new swarm beside the one that lives",
-    async run(world) {
-      await world.ensure({ managers: managers(1), workers: workers(1) });
-      const clusterId = world.output("clusterId");
-      const revised = { managers: managers(1, { revision: "r2" }), workers: workers(1) };
-      const log = await world.upFails({ ...revised, swarm: { generation: 1 } });
-      assert.match(log, /no new swarm was created, because/);
-      await world.up(revised);
-      assert.equal(world.output("clusterId"), clusterId);
-    },
-  },
   {
     name: "a node has left, its droplet is not deleted, and it is asked for again: `up` says why it fails, and another `reconcile` takes it in",
     async run(world) {
@@ -87,6 +74,7 @@ const FOUND: readonly Scenario[] = [
 export const WALKS: readonly Scenario[] = [
   {
     name: `a walk: ${STEPS} changes and faults at random, and each \`up\` keeps its promises`,
+    random: true,
     run: async world =>
       walk(world, await plan(SEED, STEPS), (step, seconds) => world.report(`${step} (${seconds} s)\n`)),
   },

@@ -12,8 +12,9 @@ import { Hasher } from "../../../../components/applications/stack/build/hash";
 import { Outside } from "../../fixtures/outside";
 import { say } from "../../runner/make-world";
 import type { Scenario } from "../../runner/scenario";
+import { SEED } from "../../runner/seed";
 
-const SAMPLE = { seed: Number(process.env.SEED ?? 1), numRuns: 300 };
+const SAMPLE = { seed: SEED, numRuns: 300 };
 const DOCKERFILE = "FROM scratch\nCOPY . /\n";
 
 const NAMES = ["a", "b", "A", "a.log", ".env", "(shop)", "[id]", "a+b", "x y", "ü", "{a}", "a$", "^a", "a|b"];
@@ -154,6 +155,7 @@ async function outcomeOf(folder: string, sample: Context, outside: Outside): Pro
 
 export const BUILD_CONTEXTS: Scenario = {
   name: `builds: the tag changes exactly when BuildKit's image does, in ${SAMPLE.numRuns} random contexts`,
+  random: true,
   run: world =>
     Outside.with(world, async outside => {
       const root = fs.mkdtempSync(path.join(world.dir, "contexts-"));

@@ -12,6 +12,7 @@ import { Outside } from "../../fixtures/outside";
 import { awaiting, provide } from "../../fixtures/public-images/images";
 import { say } from "../../runner/make-world";
 import { ofItsOwnCluster, type Scenario } from "../../runner/scenario";
+import { SLOWNESS } from "../../runner/slowness";
 import type { World } from "../../runner/world";
 import { managers } from "../cluster/configs";
 import { killedWhen } from "../failures/kills";
@@ -19,7 +20,7 @@ import { killedWhen } from "../failures/kills";
 const HOST = `shop.${DOMAIN}`;
 const EVERY_MS = 500;
 /** Most of it is the load balancer's two health checks, 5 s apart. */
-const LONGEST_OUTAGE_SECONDS = 20;
+const LONGEST_OUTAGE_SECONDS = 20 * SLOWNESS;
 
 function shop(replicas: number): object {
   const services = {

@@ -7,13 +7,13 @@ import { MANIFEST } from "../../../../commands/common/package";
 import type { BackupList } from "../../../../commands/verbs/volumes/backups";
 import { STATE_FORMAT } from "../../../../components/last-state/format";
 import { pack } from "../../../package/consumer";
-import { commitOf, type Version } from "../../../upgrade/released-program";
+import { commitOf, isBefore, RELEASED, type Version } from "../../../upgrade/released-program";
 import { pageOf, provideProxy } from "../../clients/https";
 import { blockOf, runnableIn, VALUE } from "../../clients/reader";
-import { FIRST_PASSWORD, isOlder } from "../../fixtures/first-example";
+import { FIRST_PASSWORD } from "../../fixtures/first-example";
 import { provide } from "../../fixtures/public-images/images";
 import { addToCompose, REPOSITORY, type Tutorial, withTutorial } from "../../fixtures/tutorial";
-import { inLongGate, type Scenario } from "../../runner/scenario";
+import type { Scenario } from "../../runner/scenario";
 import { SWARM_PAGE } from "./plain-swarm";
 import {
   databasePassword,
@@ -96,19 +96,16 @@ export const GUIDES: readonly Scenario[] = [
         nothingIsLeft(tutorial);
       }),
   },
-  upgradeOf("0.6.0"),
-  upgradeOf("0.7.0"),
-  upgradeOf("0.8.0"),
-  upgradeOf("0.9.0"),
-  upgradeOf("0.10.0"),
-  upgradeOf("0.11.0"),
-  upgradeOf("0.12.0"),
-  inLongGate(upgradeOf("0.13.0")),
 ];
+
+/** The first release with `init` is 0.6.0. */
+export const PROJECT_UPGRADES = RELEASED.filter(version => !isBefore(version, "0.6.0")).map(upgradeOf);
 
 function upgradeOf(version: Version): Scenario {
   return {
     name: `docs: a project of ${version}'s init is upgraded without a restart, and its backups, job and alerts go on`,
+    release: version,
+    gate: version === RELEASED.at(-1) ? "long" : undefined,
     run: world =>
       withTutorial(
         world,
@@ -191,12 +188,12 @@ function nothingIsLeft({ reader }: Tutorial): void {
   assert.deepEqual(left, [UPGRADE]);
 }
 
-async function upgrade(tutorial: Tutorial, version: string): Promise<void> {
+async function upgrade(tutorial: Tutorial, version: Version): Promise<void> {
   const { world, reader, storage, swarm, pings } = tutorial;
   const onHost = (command: string) => reader.run(`digitalocean-swarm ssh manager-0 ${command}`);
-  // The upgrade restarts Traefik, which gets new flags.
-  const containers = () =>
-    onHost("docker ps --quiet -f name=shop_web -f name=shop_db -f name=ingress_filter");
+  // The upgrade to 0.13.0 restarts Traefik, which gets new flags.
+  const proxy = isBefore(version, "0.13.0") ? "ingress_filter" : "ingress_";
+  const containers = () => onHost(`docker ps --quiet -f name=shop_web -f name=shop_db -f name=${proxy}`);
   const backups = async () =>
     (JSON.parse(await reader.run("digitalocean-swarm volumes backups --json")) as BackupList).backups
       .map(({ time }) => time)
@@ -212,7 +209,7 @@ async function upgrade(tutorial: Tutorial, version: string): Promise<void> {
     reader,
     'jobs: { clock: { build: ., command: date +%s, triggers: { schedule: ["* * * * *"] } } }',
   );
-  const hasStoredFile = !isOlder(version, "0.8.0");
+  const hasStoredFile = !isBefore(version, "0.8.0");
   const hasOutrankedLine = version === "0.8.0";
   if (hasOutrankedLine) await outrankPassword(tutorial);
   await reader.paste(
@@ -235,6 +232,7 @@ async function upgrade(tutorial: Tutorial, version: string): Promise<void> {
     [],
   );
   if (hasOutrankedLine) await storePasswordOnce(tutorial);
+  await onHost("systemctl start digitalocean-swarm-minute.service");
   await world.eventually(240, "two heartbeats", () => {
     assert.ok(pings.filter(({ time }) => time > upgraded).length >= 2);
     return Promise.resolve();

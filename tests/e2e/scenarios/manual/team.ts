@@ -132,7 +132,7 @@ class Checkout {
       all: true,
       stdin: "ignore",
       killDescendants: true,
-      timeout: 20 * 60_000 * this.world.labs,
+      timeout: 20 * 60_000 * this.world.patience,
     });
     if (!isQuiet) this.world.report(`${path.basename(this.dir)}$ ${script}\n${all}\n`);
     assert.doesNotMatch(all, /s3cret/);

@@ -169,7 +169,7 @@ class Team {
       all: true,
       stdin: "ignore",
       killDescendants: true,
-      timeout: 20 * 60_000 * this.world.labs,
+      timeout: 20 * 60_000 * this.world.patience,
     });
     this.world.report(all);
     return stdout;

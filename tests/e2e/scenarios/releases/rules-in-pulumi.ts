@@ -69,7 +69,7 @@ export const RULES_IN_PULUMI: readonly Scenario[] = [
     const [refusal] = await Promise.all([
       world.upFails(moved, { onOutput: text => (output += text) }),
       waitFor(
-        { what: "the new stack to be refused", timeoutMs: 300_000 * world.labs, intervalMs: 500 },
+        { what: "the new stack to be refused", timeoutMs: 300_000 * world.patience, intervalMs: 500 },
         isRefused,
       ).then(() => inContainer(world, `${owner}_web`, "touch /tmp/ready")),
     ]);

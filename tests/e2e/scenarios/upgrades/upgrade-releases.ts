@@ -30,12 +30,13 @@ const configOf = (held: object, failed: object) => ({
   stacks: { held, failed },
 });
 
-export const UPGRADE_RELEASES = VERSIONS.map(version =>
-  ofItsOwnCluster(
+export const UPGRADE_RELEASES = VERSIONS.map(version => ({
+  release: version,
+  ...ofItsOwnCluster(
     `upgrade: stacks of ${version} keep their history and their tasks, with a rollback that holds and after a failed release`,
     world => upgradeStacks(world, version),
   ),
-);
+}));
 
 async function upgradeStacks(world: World, version: Version): Promise<void> {
   needsRelease(version);

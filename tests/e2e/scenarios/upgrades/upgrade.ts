@@ -6,6 +6,7 @@ import * as path from "node:path";
 import { withEditedScripts } from "../../../upgrade/edited-scripts";
 import { clustersOf, type Recipe } from "../../../upgrade/released-clusters";
 import {
+  isBefore,
   programFor,
   RELEASED,
   releasedProgram,
@@ -15,7 +16,6 @@ import {
 import { must } from "../../faults/fault";
 import { powerOff } from "../../faults/host";
 import { hasFile, moveAsAdvised, write } from "../../fixtures/data";
-import { secured } from "../../fixtures/secured-cluster";
 import { underLoad } from "../../fixtures/service";
 import { withStacks } from "../../fixtures/with-stacks";
 import { say } from "../../runner/make-world";
@@ -60,10 +60,11 @@ async function identity(world: World) {
   };
 }
 
-/** The upgrade restarts Traefik, which gets new flags. */
-async function identityWithoutProxy(world: World): ReturnType<typeof identity> {
+/** Like {@link identity}, for an upgrade from a version. The upgrade to 0.13.0 restarts Traefik, which gets new flags. */
+async function identitySince(version: Version, world: World): ReturnType<typeof identity> {
   const { tasks, ...others } = await identity(world);
-  return { ...others, tasks: tasks.filter(task => !task.includes("ingress_traefik")) };
+  const mayRestart = (task: string) => isBefore(version, "0.13.0") && task.includes("ingress_traefik");
+  return { ...others, tasks: tasks.filter(task => !mayRestart(task)) };
 }
 
 /** Asserts that the current scripts can deploy the stacks without a restart or a migration. Only a job runs in each deployment. */
@@ -98,12 +99,12 @@ async function takeOver(world: World, version: Version, recipe: Recipe): Promise
     for (const config of configs) await world.upgrade(programFor(config, dir), config, { env });
     await prepare?.(dir);
     const load = await underLoad(world);
-    const found = await identityWithoutProxy(world);
+    const found = await identitySince(version, world);
     say(`     ${version}, before: ${JSON.stringify(found)}`);
     const config = configs.at(-1);
     await world.use(programFor(config));
     await world.up(config, { env });
-    assert.deepEqual(await identityWithoutProxy(world), found);
+    assert.deepEqual(await identitySince(version, world), found);
     for (const node of world.nodes) await must(world, node, CLEANS_IMAGES);
     await world.unchanged(config, { env });
     await deployAgain(world, recipe);
@@ -129,6 +130,7 @@ const TAKEOVERS = RELEASED.flatMap(version =>
     .filter(([name]) => !isOnlyPreviewed(version, name))
     .map(([name, cluster]): Scenario => ({
       name: `upgrade: the ${name} cluster of ${version} is taken over as it is, while its service answers`,
+      release: version,
       gate: version === RELEASED.at(-1) && name === "data" ? "long" : undefined,
       async run(world) {
         needsRelease(version);
@@ -214,24 +216,6 @@ export const UPGRADE: readonly Scenario[] = [
         await must(world, world.node("worker-1"), CLEANS_IMAGES);
       } finally {
         for (const dir of [released, edited]) await rm(dir, { recursive: true, force: true });
-      }
-    },
-  },
-  {
-    name: "an upgrade that has another edition of every script: no node is replaced, no engine restarts, no token changes",
-    async run(world) {
-      const config = await secured(world);
-      await world.up(config);
-      const before = { outputs: world.outputs, engines: await engines(world) };
-      const copy = path.join(world.dir, "program");
-      try {
-        const { outputs, changes } = await world.upgrade(withEditedScripts(copy), config);
-        assert.deepEqual({ outputs, engines: await engines(world) }, before);
-        // The three managers get a new copy of the scripts. The two workers get theirs when something is to run there.
-        assert.deepEqual([changes.create, changes.replace, changes.delete], [0, 3, 2]);
-        assert.ok(changes.update > 0, "no script was another one");
-      } finally {
-        await rm(copy, { recursive: true, force: true });
       }
     },
   },

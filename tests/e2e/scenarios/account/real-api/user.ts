@@ -49,7 +49,7 @@ export async function shell(world: World, line: string, env: NodeJS.ProcessEnv =
     env: { ...stackEnv, ...env },
     all: true,
     killDescendants: true,
-    timeout: 900_000 * world.labs,
+    timeout: 900_000 * world.patience,
   };
   world.report((await execa("bash", ["-c", line], options)).all ?? "");
 }

@@ -97,7 +97,7 @@ export async function paste(world: World, line: string): Promise<string> {
     ...world.driver.place,
     stdin: "ignore",
     killDescendants: true,
-    timeout: 300_000 * world.labs,
+    timeout: 300_000 * world.patience,
   } as const;
   return (await execa("bash", ["--norc", "-c", script], options)).stdout;
 }

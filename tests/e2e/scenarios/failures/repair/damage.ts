@@ -89,9 +89,11 @@ export async function recovers(cluster: Cluster, name: string): Promise<boolean>
   };
 
   try {
-    await world.eventually(START_SECONDS, `${name} to work`, works);
+    // These waits are meant to expire for a broken node, so other labs do not lengthen them.
+    const seconds = START_SECONDS / world.labs;
+    await world.eventually(seconds, `${name} to work`, works);
     await sleep(STEADY_MS);
-    await world.eventually(START_SECONDS, `${name} to keep working`, works);
+    await world.eventually(seconds, `${name} to keep working`, works);
     return true;
   } catch (error) {
     if (error instanceof WaitTimeout) return false;

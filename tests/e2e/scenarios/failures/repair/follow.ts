@@ -52,7 +52,7 @@ export async function followStatus(
  * after that time, because a run that waits for an election reports what the hosts said during that election.
  */
 async function watch(cluster: Cluster, seconds: number, test: (report: Report) => boolean): Promise<Report> {
-  const deadline = Date.now() + seconds * 1000 * cluster.world.labs;
+  const deadline = Date.now() + seconds * 1000 * cluster.world.patience;
   for (;;) {
     const isLast = Date.now() > deadline;
     const report = await status(cluster);

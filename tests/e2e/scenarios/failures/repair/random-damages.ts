@@ -6,13 +6,13 @@ import { table } from "../../../../../commands/common/table";
 import { type Case, type Cases, runCases, runTables } from "../../../fixtures/status-cases";
 import type { Cluster } from "../../../fixtures/status-cluster";
 import { say } from "../../../runner/make-world";
+import { SEED } from "../../../runner/seed";
 import { isolated, repair, SWARM_FOLDER } from "./cluster";
 import { type Damage, inflict, KINDS, recovers } from "./damage";
 import type { Round } from "./follow";
 import { nodesExcept, remember } from "./unchanged";
 
-const SEED = process.env.DAMAGE_SEED ?? "1";
-/** A sample ends when this many damages have broken each node. The nightly run takes larger samples, with new seeds. */
+/** A sample ends when this many damages have broken each node. The nightly run takes larger samples. */
 const BREAKS_PER_NODE = Number(process.env.DAMAGE_BREAKS ?? 1);
 
 /** What may be damaged. */
@@ -148,6 +148,6 @@ function summary(results: readonly Result[]): string {
 
   return [
     table(["DAMAGE", "EFFECT", "RESULT", "ROUNDS"], rows),
-    `DAMAGE_SEED=${SEED}. Damages that broke their node: ${count("broken")}. Harmless damages: ${count("harmless")}.`,
+    `Damages that broke their node: ${count("broken")}. Harmless damages: ${count("harmless")}.`,
   ].join("\n");
 }

@@ -14,6 +14,7 @@ import { ROTATED_CA, TOKENS } from "./tokens";
 export const REPAIR: readonly Scenario[] = [
   {
     name: "repair: after random damage to a node's swarm folder, the advice brings the node back with its data",
+    random: true,
     run: async world =>
       runDamages(await clusterWithData(world), { nodes: Object.keys(DATA), pathsOf: swarmPaths }),
   },
@@ -30,12 +31,18 @@ export const REPAIR: readonly Scenario[] = [
       });
     },
   }),
-  ofItsOwnCluster(
-    "repair: after damage to Docker's other databases on the only droplet, the advice brings back the data",
-    world => damageDatabases(world, "manager-0"),
-  ),
-  ofItsOwnCluster(
-    "repair: after damage to Docker's other databases on a worker, the advice brings back the data",
-    world => damageDatabases(world, "worker-0"),
-  ),
+  {
+    ...ofItsOwnCluster(
+      "repair: after damage to Docker's other databases on the only droplet, the advice brings back the data",
+      world => damageDatabases(world, "manager-0"),
+    ),
+    random: true,
+  },
+  {
+    ...ofItsOwnCluster(
+      "repair: after damage to Docker's other databases on a worker, the advice brings back the data",
+      world => damageDatabases(world, "worker-0"),
+    ),
+    random: true,
+  },
 ];

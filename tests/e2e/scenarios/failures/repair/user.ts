@@ -36,7 +36,12 @@ async function execute({ world }: Cluster, words: readonly string[]): Promise<Ra
   assert.ok(driver instanceof CliDriver);
   const line = words.join(" ");
   const [program, ...args] = ASKS.test(line) ? [...words, "--yes"] : words;
-  const options = { stdin: "ignore", all: true, reject: false, timeout: LONGEST_MS * world.labs } as const;
+  const options = {
+    stdin: "ignore",
+    all: true,
+    reject: false,
+    timeout: LONGEST_MS * world.patience,
+  } as const;
 
   const { exitCode, all: output } = await (program === "pulumi"
     ? execa(program, [...args, "--stack", "lab"], { ...driver.place, ...options })

@@ -24,7 +24,7 @@ async function build(
   const flags = ["--push", "--provenance=false", `--tag=${image}`];
   await execa("docker", ["buildx", "build", ...flags, context], {
     env: outside.env,
-    timeout: 600_000 * stack.world.labs,
+    timeout: 600_000 * stack.world.patience,
   });
   return image;
 }

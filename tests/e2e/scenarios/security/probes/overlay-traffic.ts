@@ -120,7 +120,7 @@ export class OverlayPath {
     const { code, stdout, stderr } = await this.world.lab.exec(
       this.client.hostname,
       ["python3", "-c", CAPTURE, MARKER, ...command],
-      120 * this.world.labs,
+      120 * this.world.patience,
     );
     assert.equal(code, 0, stderr);
 
