@@ -1,4 +1,4 @@
-# All scenarios, in fixed shards, and the random tests. To repeat a shard: npm run e2e -- --shard 3/12
+# The scenarios in shards, the upgrades from one further release, and the random tests. To repeat a shard: npm run e2e -- --shard 3/12
 name: scenarios
 on:
   schedule:
@@ -20,12 +20,20 @@ jobs:
       - uses: actions/checkout@v6
         with: { fetch-depth: 0 }
       - uses: ./.github/actions/setup
-      - name: Put docker-buildx on PATH
-        run: sudo ln --symbolic /usr/libexec/docker/cli-plugins/docker-buildx /usr/local/bin/
       - name: Run the shard as root, which the lab needs
         run: sudo --preserve-env env "PATH=$PATH" npm run e2e -- --shard "$SHARD" --labs 3 --no-skips
         env:
           SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
+  # The date chooses the release.
+  further-release:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v6
+        with: { fetch-depth: 0 }
+      - uses: ./.github/actions/setup
+      - name: Run the upgrades as root, which the lab needs
+        run: sudo --preserve-env env "PATH=$PATH" npm run e2e -- --release --labs 3 --no-skips
   # The run prints its seed. A release does not wait for random examples.
   properties:
     if: github.ref_type != 'tag'
@@ -53,9 +61,11 @@ jobs:
           - name: edits
             command: npm run edits -- --seed "$SEED" --seeds 5 --steps 50 --shrink-minutes 5
           - name: damage
-            command: 'DAMAGE_SEED="$SEED" DAMAGE_BREAKS=4 npm run e2e -- --no-skips --grep "repair: after random"'
+            command: 'DAMAGE_BREAKS=4 npm run e2e -- --random --no-skips --grep "repair: after random"'
           - name: damage to databases
-            command: 'DAMAGE_SEED="$SEED" DAMAGE_BREAKS=4 npm run e2e -- --no-skips --grep "repair: after damage"'
+            command: 'DAMAGE_BREAKS=4 npm run e2e -- --random --no-skips --grep "repair: after damage"'
+          - name: samples of the other scenarios
+            command: 'npm run e2e -- --random --no-skips --except "repair:"'
     steps:
       - uses: actions/checkout@v6
       - uses: ./.github/actions/setup

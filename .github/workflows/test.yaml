@@ -9,17 +9,21 @@ permissions:
   contents: read
 jobs:
   test:
+    name: ${{ matrix.script }}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - script: test
+          - script: check
+          # The lab needs root.
+          - { script: "test:lab", prefix: 'sudo --preserve-env env "PATH=$PATH"' }
+          - { script: "test:slow", prefix: 'sudo --preserve-env env "PATH=$PATH"' }
     steps:
       # The upgrade tests need the released commits.
       - uses: actions/checkout@v6
         with: { fetch-depth: 0 }
       - uses: ./.github/actions/setup
-      - run: npm test
-      - name: Test as root, which the lab needs
-        run: sudo --preserve-env env "PATH=$PATH" npm run test:lab
-      - name: Check types, lint and formatting
-        run: sudo --preserve-env env "PATH=$PATH" npm run check
-      - name: Run the slow tests
-        run: sudo --preserve-env env "PATH=$PATH" npm run test:slow
+      - run: ${{ matrix.prefix }} npm run ${{ matrix.script }}

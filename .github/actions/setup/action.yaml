@@ -1,5 +1,5 @@
 name: setup
-description: Installs Node.js, Python, the Pulumi CLI, Docker Compose, Traefik, Pebble and the project's packages.
+description: Installs Node.js, Python, the Pulumi CLI, Docker's current release for the lab, Buildx, Docker Compose, Traefik, Pebble and the project's packages.
 runs:
   using: composite
   steps:
@@ -16,6 +16,19 @@ runs:
     - run: |
         sudo docker cp "$(docker create traefik:v3.7):/usr/local/bin/traefik" /usr/local/bin/
         sudo apt-get update && sudo apt-get install --yes pebble
+      shell: bash
+    # Debian's newest engine is older than the one that users' droplets get. Docker's image has statically linked programs.
+    - run: |
+        engine=$RUNNER_TEMP/engine
+        mkdir "$engine"
+        container=$(docker create docker:dind)
+        for program in dockerd docker docker-init docker-proxy containerd containerd-shim-runc-v2 ctr runc; do
+          docker cp "$container:/usr/local/bin/$program" "$engine/"
+        done
+        "$engine/dockerd" --version
+        echo "SWARM_LAB_ENGINE=$engine" >>"$GITHUB_ENV"
+      shell: bash
+    - run: sudo ln --symbolic /usr/libexec/docker/cli-plugins/docker-buildx /usr/local/bin/
       shell: bash
     - run: npm ci
       shell: bash
