@@ -94,7 +94,9 @@ async function endEarly(user: User, config: Config, ending: Ending, delayMs: num
   const [way, step] = ending.split(" when ") as [string, Step?];
   if (!step) {
     await world.lab.setFault(API_FAULTS[way as ApiFault]);
-    await user.applyUntil(config, { hasEnded: log => log.includes("The lab was told to fail") });
+    // The provider hides a refused deletion of a droplet, and reports that the droplet is still there after a minute.
+    const fault = /The lab was told to fail|Error deleting droplet: timeout/;
+    await user.applyUntil(config, { hasEnded: log => fault.test(log) });
     return world.lab.clearFaults();
   }
 
