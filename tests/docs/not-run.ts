@@ -95,6 +95,8 @@ export const NOT_RUN: Readonly<Record<string, Readonly<Record<string, readonly s
   "tests/README.md": {
     Scenarios: ["CI runs it"],
     "Repeat a failure": ["it needs a failure"],
+    "Which scenarios to run": ["these commands run scenarios"],
+    "Add a released version": ["it runs scenarios"],
     "Random walks": [
       "one of the scenarios is a walk",
       "it takes two hours, and the nightly workflow runs a part of it",

@@ -105,7 +105,7 @@ test.each(COMMANDS)(
       // The words after another `--`, or after `ssh NODE`, are for another program.
       const own = args.replace(/ -- .*|(?<=^ssh|^exec) .*/, "").match(/^\w[\w-]*|--[a-z][\w-]*/g) ?? [];
       const files = [
-        file ?? "",
+        script === "e2e" ? "tests/e2e/runner/options.ts" : (file ?? ""),
         ...(script === "swarm"
           ? readdirSync(path.join(ROOT, "commands/usage")).map(name => `commands/usage/${name}`)
           : []),

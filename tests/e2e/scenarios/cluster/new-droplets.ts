@@ -1,7 +1,6 @@
 import * as assert from "node:assert/strict";
 
 import { limitDroplets } from "../../clients/account-api";
-import { ask, askToAct, limitDroplets } from "../../clients/account-api";
 import { command } from "../../clients/commands";
 import type { Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
