@@ -167,6 +167,8 @@ async function refuseReplacement(
   const hasOtherSnapshot =
     deleted.length === 0 && ((await known(snapshot)) ?? savedVolume.snapshotId) !== savedVolume.snapshotId;
   const hasOtherId = ((await known(existing)) ?? savedVolume.id) !== savedVolume.id;
+  if (hasOtherId && !isCreatedByCluster(savedVolume))
+    await requireExport(`whether it would delete the block volume ${node.name}-${key}`);
   if (hasOtherSnapshot || (hasOtherId && (await mayBeDeleted(savedVolume))))
     throw new UserError(
       `workers.${node.pool}.volumes.${key}.${hasOtherSnapshot ? "snapshot" : "existing"} would replace a volume that exists, and its data would be lost. Add a volume with another name instead: see docs/backups.md`,

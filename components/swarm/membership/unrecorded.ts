@@ -62,12 +62,11 @@ async function namesOfUnrecorded(
 
   const { droplets, tag = "" } = existingCluster.last;
   const recorded = new Set(leaves.map(({ identity }) => identity));
-  // Only the export has the droplets that were replaced, and are not deleted yet.
-  const accounted = new Set([...recorded, ...[...droplets.values()].map(({ id }) => id)]);
-  const unaccounted = existingCluster
+  // Only the export has the droplets that were replaced and are not deleted yet, and the revision of each droplet.
+  const unrecorded = existingCluster
     .droplets(tag)
-    .find(({ id, name }) => !accounted.has(id) && name.startsWith(`${existingCluster.cluster}-`));
-  if (unaccounted) await requireExport(`whether it would delete the droplet ${unaccounted.name}`);
+    .find(({ id, name }) => !recorded.has(id) && name.startsWith(`${existingCluster.cluster}-`));
+  if (unrecorded) await requireExport(`whether it would delete the droplet ${unrecorded.name}`);
 
   const pending = (await exportedResources())
     .filter(resource => resource.delete && resource.urn.includes(":NodePool$"))

@@ -11,6 +11,7 @@ import { CLUSTER, makeCluster } from "../helpers/cluster";
 import { startRecording } from "../helpers/mocks";
 import { after, dropletsOf, guarded } from "../helpers/next-up";
 
+const OTHER_ID = "22222222-2222-2222-2222-222222222222";
 const WITH_VOLUME = { workers: { db: { count: 1, volumes: { data: { size: 1 } } } } };
 
 function failExports() {
@@ -21,7 +22,7 @@ function failExports() {
 }
 afterEach(() => jest.restoreAllMocks());
 
-test("an imported block volume is not removed, unless the user consents", async () => {
+test("an imported block volume is neither replaced nor removed, unless the user consents", async () => {
   const world = await makeCluster(WITH_VOLUME);
   const [, volume] = Object.entries(world.state).find(([urn]) => urn.endsWith("::demo-db-0-data")) ?? [];
   delete volume?.outputs.initialFilesystemType;
@@ -31,6 +32,8 @@ test("an imported block volume is not removed, unless the user consents", async 
   expect((await guarded(removed, after(world))).refusal).toMatch(
     /failed \(spawn pulumi ENOENT\), so this `up` cannot tell whether it would delete the block volume db-0-data/,
   );
+  const replaced = { workers: { db: { count: 1, volumes: { data: { existing: OTHER_ID } } } } };
+  expect((await guarded(replaced, after(world))).refusal).toMatch(/delete the block volume db-0-data/);
   expect((await guarded({ ...removed, deleteData: ["db-0-data"] }, after(world))).refusal).toBeUndefined();
   expect((await guarded(WITH_VOLUME, after(world))).refusal).toBeUndefined();
 });
@@ -46,7 +49,8 @@ test.each([
   await startRecording({ answers: { ...after(world), getDroplets } });
 
   const { found } = await runPreflightChecks("demo", resolve("demo", CLUSTER), {});
-  const context = { args: { nodes: [], cluster: { found } }, last: { leaves: [] } };
+  const leaves = droplets.map(({ id }) => ({ identity: String(id) }));
+  const context = { args: { nodes: [], cluster: { found } }, last: { leaves } };
   const checked = unrecordedDeletedLast(context as unknown as SwarmContext);
   expect(await checked.then(() => "", reasonOf)).toMatch(refusal);
 });
