@@ -183,6 +183,15 @@ describe("new droplets", () => {
     expect(refusal).toEqual(error && expect.stringContaining(error));
   });
 
+  test("a volume that another droplet has is named before a droplet is made", async () => {
+    const world = await sharedCluster(ONE_NODE);
+    const holder = { id: 77, name: "holder", tags: [], volumeIds: [ID] };
+    const wanted = db({}, { size: undefined, existing: ID });
+    const { refusal } = await guarded(wanted, { ...after(world), ...listing(world, "", {}, holder) });
+    expect(refusal).toMatch(new RegExp(`attached to the droplet holder.* detach ${ID} 77`));
+    expect((await guarded(wanted, after(world))).refusal).toBeUndefined();
+  });
+
   test("mocks that respond to every call with its arguments, as in users' own tests, refuse nothing", async () => {
     const calls = ["getSizes", "getImage", "getAccount", "getDroplets", "readStackResourceOutputs"];
     const answers = Object.fromEntries(calls.map(name => [name, (inputs: object) => inputs]));

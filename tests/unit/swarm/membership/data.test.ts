@@ -203,4 +203,5 @@ test.each<[unknown, string | undefined]>([
     dataPath: 4789,
   });
   expect(faults.map(({ reason }) => /need (.*?), so/.exec(reason)?.[1])).toEqual(taken ? [taken] : []);
+  if (port === "22:22") expect(faults[0]?.reason).toContain('as in "20022:22"');
 });
