@@ -40,7 +40,7 @@ export default {
     // tsconfig.json has the same paths.
     "^digitalocean-swarm$": "<rootDir>/components/index.ts",
     "^digitalocean-swarm/testing$": "<rootDir>/components/testing/index.ts",
-    "^\\./(automation|v8Hooks)$": "<rootDir>/tests/left-out.ts",
+    "^\\./(automation|v8Hooks|closure/serializeClosure|closure/codePaths)$": "<rootDir>/tests/left-out.ts",
   },
   testMatch: SUITES[process.env.SUITE ?? "unit"],
   reporters: ["default", "<rootDir>/tests/skips.mjs"],

@@ -4,6 +4,7 @@
  */
 const { createHash } = require("node:crypto");
 const { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } = require("node:fs");
+const { enableCompileCache } = require("node:module");
 const path = require("node:path");
 const process = require("node:process");
 
@@ -12,6 +13,8 @@ const { version } = require("sucrase/package.json");
 // The lab runs as root, whose folder nobody else could write to.
 const CACHE = path.join(__dirname, `../node_modules/.cache/sucrase-${process.getuid?.()}`);
 const OPTIONS = { transforms: ["typescript", "imports"], disableESTransforms: true };
+
+enableCompileCache(path.join(CACHE, "v8"));
 
 require.extensions[".ts"] = (loaded, file) => {
   const source = readFileSync(file, "utf8");

@@ -1,5 +1,4 @@
 /** Runs `init` with fake programs against the lab's API, and reads back what it has written. */
-import { execFileSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
 
@@ -14,6 +13,7 @@ import type { Service } from "../../../components/applications/stack/compose/tab
 import { type Api, createApi } from "../../../lab/api/server";
 import { NoHosts } from "../../../lab/hosts/none";
 import { Lab, TOKEN } from "../../../lab/tests/api/helpers";
+import { commitOnly } from "../../checkout";
 import { type Contents, save } from "../../unit/helpers/compose/folder";
 import { FakePrograms } from "./fake-programs";
 
@@ -133,11 +133,7 @@ afterEach(() => {
 
 /** Writes files, and commits only those. */
 export function commit(files: Contents): void {
-  const git = (...args: string[]) => execFileSync("git", args, { env: process.env, stdio: "pipe" });
-  save(programs.dir, files);
-  git("init");
-  git("add", "--force", ...Object.keys(files));
-  git("-c", "user.name=Test", "-c", "user.email=test@example.com", "commit", "--message=Add files");
+  commitOnly(save(programs.dir, files), Object.keys(files));
 }
 
 /** The answers to the questions that start with each key, in order. Enter answers all others. */

@@ -128,6 +128,10 @@ export async function startRecording(options: MockOptions = {}, engine?: Engine)
   // Pulumi takes a stack trace for every promise and resource, and Jest maps each to its source. That takes two thirds of the time.
   Error.stackTraceLimit = 0;
   Object.assign(jest.requireActual<object>("@pulumi/pulumi/runtime/stackTrace"), { getStackTrace: () => [] });
+  // The SDK also records each promise, to explain a program that ends too early.
+  Object.assign(jest.requireActual<object>("@pulumi/pulumi/runtime/debuggable"), {
+    debuggablePromise: (promise: Promise<unknown>) => promise,
+  });
   // `SSH_AUTH_SOCK` of this machine may name an SSH agent that is gone.
   delete process.env.SSH_AUTH_SOCK;
   const resources: Recorded[] = [];
