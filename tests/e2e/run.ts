@@ -26,12 +26,17 @@ async function main(): Promise<void> {
   const given = readOptions();
   const options = { ...given, driver: await chooseKind(given.driver) };
   const plan = await Plan.of(options, options.driver);
+  if (plan.next(() => true).length === 0 && options.minutes)
+    throw new WrongChoice(
+      `no chosen scenario fits into ${options.minutes} min; --list without --minutes prints their times`,
+    );
   if (options.list) return void process.stdout.write(`${plan.describe(plan.next(() => true))}\n`);
 
   speedUpPulumi();
   const run = await Run.begin(options.driver, options.results);
-  const uses = path.join(ROOT, ".e2e", `${options.lab}.uses`);
-  if (options.versionRun) recordUses(uses, run.isResumed);
+  const uses = path.resolve(`${options.results ?? path.join(ROOT, ".e2e", options.lab)}.uses`);
+  // A version's run may resume the results of any other run.
+  if (options.versionRun ?? options.results) recordUses(uses, run.isResumed);
   if (options.random) say(`To repeat these samples, set SEED=${SEED}.`);
   await follow(plan, run, options);
 

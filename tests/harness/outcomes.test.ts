@@ -67,6 +67,8 @@ test("the file of last passes is no edit of the tested code", async () => {
   (await begin()).add(passed);
   await writeFile(path.join(root, LAST_PASSES), "after");
   expect((await begin()).has(passed.name)).toBe(true);
+  await commit(LAST_PASSES, "after");
+  expect((await begin()).has(passed.name)).toBe(true);
 });
 
 test("a change consists of the branch's commits, its edits and its new files", async () => {

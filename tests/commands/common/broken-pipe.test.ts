@@ -46,7 +46,7 @@ test.each([
 const { scripts } = JSON.parse(readFileSync(path.join(ROOT, "package.json"), "utf8")) as {
   scripts: Record<string, string>;
 };
-const clis = Object.values(scripts).flatMap(line => /register\.cjs (\S+\.ts)$/.exec(line)?.[1] ?? []);
+const clis = Object.values(scripts).flatMap(line => /register\.cjs .*?(\S+\.ts)$/.exec(line)?.[1] ?? []);
 
 test("package.json has CLIs to check", () => {
   expect(clis.length).toBeGreaterThanOrEqual(6);

@@ -1,8 +1,10 @@
 /** Collects the outcomes of a run. If they are kept in a file, an interrupted run goes on with the rest. */
+import { hash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 
 import type { Driver } from "../../../lab/drivers";
+import { LAST_PASSES } from "./last-passes";
 import { git, ROOT, uncommittedEdits } from "./repository";
 
 /** The outcome of a scenario or a walk. */
@@ -104,12 +106,12 @@ export class Run {
 }
 
 /**
- * Returns git's ID of all files in the repository.
+ * Returns a hash of all files in the repository, except the file of last passes.
  *
  * @throws If there are uncommitted edits: the ID would not identify the tested code.
  */
 async function idOf(root: string): Promise<string> {
   const edits = await uncommittedEdits(root);
   if (edits) throw new Error(`commit these edits first, so that the results say what they are of:\n${edits}`);
-  return git(["rev-parse", "HEAD^{tree}"], root);
+  return hash("sha256", await git(["ls-files", "--stage", "--", ".", `:!${LAST_PASSES}`], root));
 }

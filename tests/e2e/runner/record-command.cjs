@@ -1,5 +1,5 @@
 /**
- * Node.js loads this file into each process of a version's run. If the process is this version's CLI, the file adds the words
+ * Node.js loads this file into each process of a run that records its uses. If the process is this version's CLI, the file adds the words
  * of its command line to the file that `SWARM_USES` names. unused.ts reads that file.
  */
 const { appendFileSync, existsSync, readFileSync, realpathSync } = require("node:fs");

@@ -45,6 +45,7 @@ export const TOPICS = {
   volumeBackups: [
     "components/swarm/backup/**",
     `${NODES}/{backups/**,volume-backups.sh,take-volume-backups.py,take-snapshots.py}`,
+    "commands/verbs/volumes/**",
   ],
   volumes: [`${NODES}/{data,volumes}/**`, `${NODES}/record-data.py`, "commands/verbs/volumes/**"],
   files: [`${NODES}/{files,nodes}/**`, `${NODES}/{report-containers,save-files,save-stack-files}.py`],
@@ -67,7 +68,8 @@ export const TOPICS = {
   commands: [
     "{bin/*,commands/*.ts}",
     "commands/{common,inspect,pulumi,usage}/**",
-    "commands/verbs/{bundle/**,topology/**,exec.ts,restart.ts}",
+    "commands/verbs/{bundle,doctor,replace,topology}/**",
+    "commands/verbs/{exec,restart}.ts",
     `${NODES}/cli/**`,
   ],
   deploy: ["commands/verbs/deploy/**", "commands/pulumi/**"],

@@ -140,7 +140,7 @@ export const GROUPS: readonly Group[] = [
   about(["joins"], ...ROTATIONS),
   about(["removals"], ...WORSE_OFF),
   about(["removals", "guards"], ...DESTROY),
-  about(["guards"], DELETION_PROTECTION),
+  about(["guards", "removals"], DELETION_PROTECTION),
   about(["guards", "volumes"], PROTECTED_REMOVAL),
   about(["releases", "rollouts", "status"], ...MESH),
   ...eachAbout(["guards"], ...FIXED_SETTINGS, ...NEW_DROPLETS, ...LAST_STATE),
@@ -167,7 +167,8 @@ export const GROUPS: readonly Group[] = [
   about(["joins", "removals"], ...KILLS),
   about(["joins", "removals"], ...WALKS),
   about(["guards", "removals"], REVERTS),
-  ...eachAbout(["recovery", "removals"], ...RECOVERY, ...LOST_HOSTS),
+  ...eachAbout(["recovery", "removals", "swarmBackups"], ...RECOVERY),
+  ...eachAbout(["recovery", "removals"], ...LOST_HOSTS),
   ...eachAbout(["recovery", "autolock"], ...SURVIVED),
   ...eachAbout(["swarmBackups"], ...BACKUPS),
 

@@ -43,7 +43,7 @@ export const DESTROY: readonly Scenario[] = [
     async run(world) {
       const api = { ...(await secured(world)), ...SMALL };
       const labelled = { ...SMALL, workers: workers(1, { labels: { tier: "db" } }) };
-      await world.upgrade(PROTECTED, { ...api, maintenance: "spring" });
+      await world.upgrade(PROTECTED, { ...api, maintenance: "spring", dockerMirror: world.lab.dockerMirror });
       const before = world.nodes;
       await world.upgrade(PROTECTED, { ...api, dockerApi: { renewal: 1 } });
       await world.upgrade(PROTECTED, labelled);

@@ -57,6 +57,7 @@ class Journey {
     };
     this.cluster = {
       managers: { count: 1 },
+      dockerMirror: world.lab.dockerMirror,
       cloudInit: storage.cloudInit(),
       backup: { ...storage.options, schedule: "yearly" },
     };

@@ -207,7 +207,12 @@ export const ROLLOUTS: readonly Scenario[] = [
     name: "rollout: maintenance waits for the daily updates that a node is at, whichever lock they hold",
     async run(world) {
       await versions(world);
-      const config = { managers: managers(1), workers: workers(0), securityUpdates: "on" };
+      const config = {
+        managers: managers(1),
+        workers: workers(0),
+        securityUpdates: "on",
+        dockerMirror: world.lab.dockerMirror,
+      };
       await world.up({ ...config, maintenance: "spring" });
       const node = world.node("manager-0");
       // apt's first daily job installs unattended-upgrades, and the lab masks that job's timer.
@@ -231,7 +236,7 @@ export const ROLLOUTS: readonly Scenario[] = [
     name: "rollout: a worker that does not come back from its reboot stops it; when it is replaced, the next up goes on",
     async run(world) {
       await versions(world);
-      const config = { managers: managers(1), workers: workers(2) };
+      const config = { managers: managers(1), workers: workers(2), dockerMirror: world.lab.dockerMirror };
       await world.up({ ...config, maintenance: "spring" });
       const clusterId = world.output("clusterId");
       for (const name of ["worker-0", "worker-1"])

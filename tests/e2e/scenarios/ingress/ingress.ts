@@ -159,7 +159,7 @@ async function withoutBalancer(world: World, outside: Outside): Promise<void> {
   await world.up(own, { env });
   await release(2);
   assert.equal(await patch(), "1");
-  await world.up({ ...own, maintenance: "1" }, { env });
+  await world.up({ ...own, maintenance: "1", dockerMirror: world.lab.dockerMirror }, { env });
   assert.equal(await patch(), "2");
   await world.destroy();
 }

@@ -19,6 +19,7 @@ import { checkOut, commitOf } from "../../../upgrade/released-program";
 import { ask } from "../../clients/account-api";
 import { gone } from "../../clients/swarm";
 import { inProject } from "../../fixtures/with-stacks";
+import { recordComponents } from "../../runner/uses";
 import { failing, type World } from "../../runner/world";
 import type { HostEntry } from "./program";
 
@@ -99,8 +100,10 @@ export class Rack {
     return this.manager(name, { role: "worker", ...more });
   }
 
-  public up(hosts: readonly HostEntry[], settings?: Settings): Promise<UpResult> {
-    return this.stack.up(this.config(hosts, settings), { onOutput: this.world.report });
+  public async up(hosts: readonly HostEntry[], settings?: Settings): Promise<UpResult> {
+    const result = await this.stack.up(this.config(hosts, settings), { onOutput: this.world.report });
+    recordComponents(result.steps);
+    return result;
   }
 
   public upFails(hosts: readonly HostEntry[], settings?: Settings): Promise<string> {
