@@ -74,8 +74,10 @@ async function follow(plan: Plan, run: Run, options: Options): Promise<void> {
 
   let groups = plan.next(isOpen);
   const [first] = groups.flat();
-  if (options.reuse && first)
-    return finish(await runScenario(first, await keptWorld(options.lab, first.name, options)));
+  if (options.reuse && first) {
+    finish(await runScenario(first, await keptWorld(options.lab, first.name, options)));
+    return;
+  }
 
   await withWorlds(options.lab, Math.min(labsOf(options), groups.length), options, async worlds => {
     // If the scenarios were quicker than their recorded times, further ones fill the remaining minutes.

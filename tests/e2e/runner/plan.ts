@@ -94,7 +94,7 @@ function runnable(choice: Choice, options: Options, driver: Driver["kind"]): Gro
   });
   const left = asked.length - groups.flat().length;
   const others = `${left} scenarios need the Pulumi CLI, and are left out`;
-  const needsAll = !options.skips || options.gate || options.longGate || options.versionRun;
+  const needsAll = [!options.skips, options.gate, options.longGate, options.versionRun].includes(true);
   if (groups.length === 0 || (left > 0 && needsAll))
     throw new WrongChoice(`${others}: install it, or choose others`);
   if (left > 0) say(others);

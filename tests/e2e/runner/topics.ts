@@ -1,5 +1,5 @@
 /** Says which of the product's files each topic covers. scenarios/index.ts gives each scenario its topics. */
-import { matchesGlob } from "node:path";
+import * as path from "node:path";
 
 const NODES = "nodes-program/src";
 const MEMBERSHIP = "components/swarm/membership";
@@ -91,6 +91,6 @@ export function topicsOf(file: string): Topic[] {
   // A wildcard would not match a name that begins with a dot.
   const visible = file.replaceAll("/.", "/");
   return (Object.keys(TOPICS) as Topic[]).filter(topic =>
-    TOPICS[topic].some(pattern => matchesGlob(visible, pattern)),
+    TOPICS[topic].some(pattern => path.matchesGlob(visible, pattern)),
   );
 }
