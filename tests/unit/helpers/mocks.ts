@@ -123,8 +123,8 @@ export type Engine = (
   create: () => Promise<pulumi.runtime.MockResourceResult>,
 ) => Promise<pulumi.runtime.MockResourceResult>;
 
-/** Starts a new recording of the resources that are made from now on. */
-export async function startRecording(options: MockOptions = {}, engine?: Engine): Promise<Recording> {
+/** Turns off what the SDK records for its own error messages. `quiet` turns stack traces on again. */
+export function stopTracing(): void {
   // Pulumi takes a stack trace for every promise and resource, and Jest maps each to its source. That takes two thirds of the time.
   Error.stackTraceLimit = 0;
   Object.assign(jest.requireActual<object>("@pulumi/pulumi/runtime/stackTrace"), { getStackTrace: () => [] });
@@ -132,6 +132,11 @@ export async function startRecording(options: MockOptions = {}, engine?: Engine)
   Object.assign(jest.requireActual<object>("@pulumi/pulumi/runtime/debuggable"), {
     debuggablePromise: (promise: Promise<unknown>) => promise,
   });
+}
+
+/** Starts a new recording of the resources that are made from now on. */
+export async function startRecording(options: MockOptions = {}, engine?: Engine): Promise<Recording> {
+  stopTracing();
   // `SSH_AUTH_SOCK` of this machine may name an SSH agent that is gone.
   delete process.env.SSH_AUTH_SOCK;
   const resources: Recorded[] = [];

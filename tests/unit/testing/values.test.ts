@@ -7,7 +7,7 @@ import * as tls from "@pulumi/tls";
 import { clusterFromStack, Swarm, SwarmCluster, SwarmIngress, SwarmStack } from "digitalocean-swarm";
 import { swarmMocks, waitForProgram } from "digitalocean-swarm/testing";
 
-import { valueOf } from "../helpers/mocks";
+import { quiet, stopTracing, valueOf } from "../helpers/mocks";
 
 type Args = ConstructorParameters<typeof SwarmCluster>[1];
 
@@ -108,7 +108,8 @@ beforeEach(async () => {
 afterEach(() => jest.restoreAllMocks());
 
 test.each(Object.entries(PROGRAMS))("the mock of %s is accepted", async (_, program) => {
-  await waitForProgram(program);
+  stopTracing();
+  await waitForProgram(program).finally(quiet);
   expect(pulumi.log.warn).not.toHaveBeenCalled();
 });
 
