@@ -16,6 +16,8 @@ export async function dailyCommands({ reader, site, swarm }: Example, storage: S
   assert.match(await swarm("exec web --stack prod echo --stack dev"), /^--stack dev$/m);
   await swarm("exec web sh -c 'exit 7'", 7);
   storage.fault = undefined;
+  // A scheduled backup that has begun meanwhile would wait for minutes, and `status` would call the next ones overdue.
+  storage.dropConnections();
 
   for (const [name, order] of [
     ["web", /^start (die start|start die) die$/],
