@@ -9,7 +9,8 @@ const process = require("node:process");
 const manifestIn = folder => readFileSync(path.join(folder, "package.json"), "utf8");
 
 const [, script = "", ...args] = process.argv;
-const [, root] = /^(.*?)(\/dist)?\/commands\/cli\.[jt]s$/.exec(existsSync(script) ? realpathSync(script) : "") ?? [];
+const [, root] =
+  /^(.*?)(\/dist)?\/commands\/cli\.[jt]s$/.exec(existsSync(script) ? realpathSync(script) : "") ?? [];
 
 // The upgrade scenarios also run the CLI of earlier releases.
 if (root && process.env.SWARM_USES && manifestIn(root) === manifestIn(path.join(__dirname, "../../.."))) {
