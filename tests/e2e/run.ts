@@ -26,11 +26,12 @@ async function main(): Promise<void> {
   const given = readOptions();
   const options = { ...given, driver: await chooseKind(given.driver) };
   const plan = await Plan.of(options, options.driver);
-  if (plan.next(() => true).length === 0 && options.minutes)
+  const planned = plan.next(() => true);
+  if (planned.length === 0 && options.minutes)
     throw new WrongChoice(
       `no chosen scenario fits into ${options.minutes} min; --list without --minutes prints their times`,
     );
-  if (options.list) return void process.stdout.write(`${plan.describe(plan.next(() => true))}\n`);
+  if (options.list) return void process.stdout.write(`${plan.describe(planned)}\n`);
 
   speedUpPulumi();
   const run = await Run.begin(options.driver, options.results);

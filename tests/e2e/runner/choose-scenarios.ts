@@ -1,7 +1,7 @@
 /** Chooses the scenarios of a run by their names, their tiers and their topics. */
 import { RELEASED, type Version } from "../../upgrade/released-program";
 import { FOUND_FAULTS } from "../scenarios/found-faults";
-import type { Group, ListedScenario } from "./scenario";
+import { type Group, keepOnly, type ListedScenario } from "./scenario";
 import { topicsOf } from "./topics";
 
 /** The releases whose upgrades always run: the oldest, the first with backups, and the last. */
@@ -42,7 +42,7 @@ export function choose(groups: readonly Group[], choice: Choice): Group[] {
     (scenario.random ?? false) === random &&
     (release ? scenario.release === release : !scenario.release || ALWAYS_UPGRADED.has(scenario.release)) &&
     (!topics || scenario.topics.some(topic => topics.has(topic)));
-  return groups.map(group => group.filter(isChosen)).filter(group => group.length > 0);
+  return keepOnly(groups, isChosen);
 }
 
 function isInTiers(scenario: ListedScenario, { core, gate, longGate, versionRun }: Choice): boolean {

@@ -9,7 +9,7 @@ import { LAST_PASSES, LastPasses } from "./last-passes";
 import { say } from "./make-world";
 import { labsOf, type Options } from "./options";
 import { changedFiles, filesAt, git, ROOT } from "./repository";
-import type { Group, ListedScenario } from "./scenario";
+import { type Group, keepOnly, type ListedScenario } from "./scenario";
 import { Schedule } from "./schedule";
 
 /** The options do not lead to a run. The message says why. */
@@ -47,7 +47,7 @@ export class Plan {
   /** Returns the groups to run in the remaining time, in their order. */
   public next(isOpen: (scenario: ListedScenario) => boolean): Group[] {
     const { schedule, options } = this;
-    const open = this.groups.map(group => group.filter(isOpen)).filter(group => group.length > 0);
+    const open = keepOnly(this.groups, isOpen);
     if (!options.changed && !options.minutes) return schedule.longestFirst(open);
 
     const ranked = options.changed ? schedule.cheapestFirst(open) : schedule.oldestFirst(open);

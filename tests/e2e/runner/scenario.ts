@@ -37,6 +37,12 @@ export interface ListedScenario extends Scenario {
 /** Scenarios that run in order on one lab. The first one begins without a cluster. */
 export type Group = readonly ListedScenario[];
 
+/** Returns the groups with only the wanted scenarios, and without the groups that have none. */
+export const keepOnly = (
+  groups: readonly Group[],
+  isWanted: (scenario: ListedScenario) => boolean,
+): Group[] => groups.map(group => group.filter(isWanted)).filter(group => group.length > 0);
+
 /** Returns the scenario as a part of the long gate. */
 export const inLongGate = (scenario: Scenario): Scenario => ({ ...scenario, gate: "long" });
 

@@ -2,7 +2,7 @@
 import { InvalidArgumentError } from "commander";
 
 import type { LastPasses } from "./last-passes";
-import type { Group, ListedScenario } from "./scenario";
+import { type Group, keepOnly, type ListedScenario } from "./scenario";
 
 /** A group empties its lab first, and may need the cluster of a scenario that was not chosen. */
 const SETUP_SECONDS = 45;
@@ -57,8 +57,7 @@ export class Schedule {
    */
   public fit(groups: readonly Group[], ranked: Group, labs: number, seconds: number): Group[] {
     const chosen = new Set<ListedScenario>();
-    const chosenGroups = () =>
-      groups.map(group => group.filter(scenario => chosen.has(scenario))).filter(group => group.length > 0);
+    const chosenGroups = () => keepOnly(groups, scenario => chosen.has(scenario));
     for (const scenario of ranked) {
       chosen.add(scenario);
       if (this.durationOf(chosenGroups(), labs) > seconds) chosen.delete(scenario);
