@@ -95,8 +95,11 @@ async function endEarly(user: User, config: Config, ending: Ending, delayMs: num
   if (!step) {
     await world.lab.setFault(API_FAULTS[way as ApiFault]);
     // The provider hides a refused deletion of a droplet, and reports that the droplet is still there after a minute.
-    const fault = /The lab was told to fail|Error deleting droplet: timeout/;
-    await user.applyUntil(config, { hasEnded: log => fault.test(log) });
+    const isHidden = (log: string) =>
+      way === "deletions of droplets get 403" && log.includes("Error deleting droplet: timeout");
+    await user.applyUntil(config, {
+      hasEnded: log => log.includes("The lab was told to fail") || isHidden(log),
+    });
     return world.lab.clearFaults();
   }
 
