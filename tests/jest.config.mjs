@@ -1,4 +1,5 @@
 // Some packages are ES modules only. Jest loads those only under `node --experimental-vm-modules`, which `test:unit` passes.
+// It also passes `--no-turbofan`, because each test file would optimise the same modules again.
 import process from "node:process";
 
 // These tests run the nodes' scripts and the lab, so they need Linux.

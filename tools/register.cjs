@@ -10,7 +10,7 @@ const process = require("node:process");
 
 const { version } = require("sucrase/package.json");
 
-// The lab runs as root, whose folder nobody else could write to.
+// Each user has a separate cache, because the lab runs as root, and other users cannot write to root's folders.
 const CACHE = path.join(__dirname, `../node_modules/.cache/sucrase-${process.getuid?.()}`);
 const OPTIONS = { transforms: ["typescript", "imports"], disableESTransforms: true };
 
