@@ -1,4 +1,4 @@
-"""Saves the databases and uploads that this node's containers have outside volumes. Docker deletes the
+"""Saves the data files that this node's containers have outside volumes. Docker deletes the
 containers of tasks when it stops or leaves its swarm.
 
 Arguments: the node's name, and `--drained` if rollout.py has just checked and drained the node. Otherwise no

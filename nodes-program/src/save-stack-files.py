@@ -1,4 +1,4 @@
-"""Saves the databases and uploads that a stack's containers have outside volumes, before remove-stack.sh
+"""Saves the data files that a stack's containers have outside volumes, before remove-stack.sh
 removes the stack. That script may be of another version, so the arguments must stay compatible.
 
 Arguments: the stack, the URN that owns its services, and `refuse` or `warn` for an archive that fails.

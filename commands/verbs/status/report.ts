@@ -69,7 +69,7 @@ export interface StatusReport {
   readonly data: readonly (Copy & { readonly disk: string })[];
   /** The anonymous volumes in which tasks have written files. */
   readonly anonymous: readonly AnonymousVolume[];
-  /** Databases and uploads outside volumes. They do not affect `healthy`. */
+  /** Data files outside volumes. They do not affect `healthy`. */
   readonly files: FilesView;
   /** Services whose replicas all run on one node, although another node has room. They do not affect `healthy`. */
   readonly placement: readonly Problem[];

@@ -4,7 +4,6 @@ A restart changes only the spec's ForceUpdate counter, which deployments keep an
 """
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
 
 from cli.dialog import COMMAND, Refusal, reply
 from cli.stack import LiveStack, being_changed, in_folder_of, inspect_stack, is_locked, relaying_progress
@@ -58,8 +57,7 @@ def refuse_to_drop_files(swarm: Swarm, service: Service) -> None:
     targets = [target for target in scan_targets_of(swarm, [service]) if target.is_live]
     scans = scan_nodes(targets, scan_thoroughly)
     incomplete = [scan for scan in scans if scan.is_incomplete]
-    certain = warnings_of([replace(scan, findings=scan.evidence) for scan in scans])
-    lines = [f"  {warning.what}.\n    {warning.fix}." for warning in certain]
+    lines = [f"  {warning.what}.\n    {warning.fix}." for warning in warnings_of(scans)]
     if lines or incomplete:
         heading = f"{service.name} was not restarted, because it {'would' if lines else 'might'} lose files."
         how_to_force = (

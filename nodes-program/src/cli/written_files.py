@@ -49,7 +49,7 @@ def decode_reports(swarm: Swarm, encoded: Mapping[str, str]) -> tuple[dict[str, 
 
 def describe_files(swarm: Swarm, reports: Mapping[str, NodeReport], errors: Sequence[str] = ()) -> Json:
     """Scans this node's containers, and returns the findings of all nodes for the CLI. Files in an anonymous
-    volume are certain to be data, so they are a problem. Other files are only a guess, and give a warning."""
+    volume are certain to be data, so they are a problem. Files in a container's layer give a warning."""
     targets = all_scan_targets(swarm)
     scans = scan(scan_targets_on(local_node_id(), targets))
     for node_id, report in reports.items():

@@ -11,6 +11,7 @@ from files.archives import ARCHIVES
 from files.node_removal import files_of_node
 from files.scan import Scan, scans_of
 from files.scan_targets import all_scan_targets
+from model.consent import CLUSTER_SETTING, SWARM_SETTING
 from model.swarm import Node
 from nodes import NodeError
 from nodes.call import call_on_node
@@ -32,7 +33,9 @@ def files_in_the_way(who: str, node_id: str, leaves_first: bool, own_host: str) 
     keeps_disk = own_host == "kept"
     swarm = inspect_swarm(who)
     node = swarm.node(node_id)
-    if not node or not node.is_ready or {node.hostname, node.name} & swarm.may_be_deleted:
+    if not node or not node.is_ready:
+        return ""
+    if any(swarm.consents.cover_node(name, node_id) for name in (node.hostname, node.name)):
         return ""
 
     # In the advice, the node's name may already mean its replacement.
@@ -66,26 +69,25 @@ def files_in_the_way(who: str, node_id: str, leaves_first: bool, own_host: str) 
     else:
         place = "if this update deleted its host" if own_host else "with its droplet"
         fate, consent = f"would be lost {place}", "delete all these files"
-    if not own_host and any(scan.evidence and scan.subject.is_live for scan in scans):
+    if not own_host and any(scan.findings and scan.subject.is_live for scan in scans):
         caveat = " Deploy the volume or the label without the edit that removes this node." * leaves_first
         lines.append(f"Move a new volume to another node with `digitalocean-swarm volumes move`.{caveat}")
 
-    setting = "the `deleteData` of the Swarm" if own_host else "the cluster's deleteData"
+    advice = swarm.consents.advice(node.hostname, SWARM_SETTING if own_host else CLUSTER_SETTING)
     return "\n".join(
         [
             f"it has files outside named volumes that {fate}, {node.hostname}:",
             *lines,
-            f"Then run `pulumi up` again. To {consent} instead, add {node.hostname} to {setting}",
+            f"Then run `pulumi up` again. To {consent} instead, {advice}",
         ]
     )
 
 
 def container_lines(scans: Sequence[Scan]) -> Iterator[str]:
-    certain = [replace(scan, findings=scan.evidence) for scan in scans if scan.evidence]
-    for warning in warnings_of(certain):
+    for warning in warnings_of(scans):
         yield f"  - {warning.what}. {warning.fix}."
 
-    if stopped := [scan.subject for scan in certain if not scan.subject.is_live]:
+    if stopped := [scan.subject for scan in scans if scan.findings and not scan.subject.is_live]:
         yield f"Save the stopped containers' files, and then delete them. {how_to_remove(stopped)}."
 
 

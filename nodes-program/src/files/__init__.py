@@ -1,7 +1,7 @@
 """Finds and saves the files that containers have written outside their named volumes.
 
-`layers`, `scan`, `transfer` and `access` read Docker's folders, so they run as root on the container's node.
-`kinds` reads only the first bytes of a file, and `advice` does no I/O.
+`layers`, `scan`, `written`, `transfer` and `access` read Docker's folders, so they run as root on the
+container's node. `kinds` reads only the first bytes of a file, and `disposable` and `advice` do no I/O.
 """
 
 from nodes import ExpectedError

@@ -59,9 +59,9 @@ def describe(finding: FileFinding) -> str:
         return f"{finding.kind.value} ({finding.path})"
 
     description = "databases" if finding.kind is Kind.DATABASE else finding.kind.value
-    return (
-        f"{description} at {finding.count} paths in {finding.folder} (such as {', '.join(finding.examples)})"
-    )
+    # The search stops counting the files of other formats in a folder.
+    count = "many" if finding.kind is Kind.OTHER else finding.count
+    return f"{description} at {count} paths in {finding.folder} (such as {', '.join(finding.examples)})"
 
 
 def running_container_warning(target: ScanTarget, finding: FileFinding) -> tuple[str, str]:
@@ -93,7 +93,7 @@ def how_to_keep(target: ScanTarget, finding: FileFinding) -> str:
     """Returns advice on how to get a container's unprotected files into a named volume.
 
     Usually a volume can be mounted at the files' folder. If that would hide the image's files (`must_move`),
-    the advice differs for a finding that covers many paths (`is_merged`), for uploads and for a database."""
+    the advice differs for a finding that covers many paths (`is_merged`), for uploads and for one file."""
     copies = "`pulumi up` then copies the files into the volume, or stops and says how to copy them"
     if not finding.must_move:
         image_note = (
@@ -110,12 +110,14 @@ def how_to_keep(target: ScanTarget, finding: FileFinding) -> str:
         )
 
     reason = f"A volume at {finding.folder} would keep releases from updating the image's files there"
-    if finding.kind is not Kind.DATABASE:
+    if finding.kind is Kind.UPLOAD:
         return f"{reason}. So make the program write to /uploads, and {add_mount(target.key, '/uploads')}"
+
+    folder, plural = ("/database", "databases") if finding.kind is Kind.DATABASE else ("/storage", "files")
     return (
-        f"{reason}. So in one release, make the program use /database/{posixpath.basename(finding.path)},"
-        f" {add_mount(target.key, '/database')}, and add `{MOVE_FILES_LABEL}: {finding.path}:/database` to"
-        f" the service's `deploy.labels`, with commas between several databases. {copies}"
+        f"{reason}. So in one release, make the program use {folder}/{posixpath.basename(finding.path)},"
+        f" {add_mount(target.key, folder)}, and add `{MOVE_FILES_LABEL}: {finding.path}:{folder}` to"
+        f" the service's `deploy.labels`, with commas between several {plural}. {copies}"
     )
 
 
@@ -185,7 +187,7 @@ def how_to_put_back(targets: Sequence[ScanTarget], finding: FileFinding) -> str:
     """Returns advice on how to restore the files of stopped containers, given newest first.
 
     Uploads are unpacked in the running container. A database must not be replaced while it is open, so it is
-    imported into a new volume, and so is an anonymous volume, which may contain a database. The advice refers
+    imported into a new volume, and so are all other files, which may be a database. The advice refers
     to the manual if the files need another folder, or if such files already have a volume."""
     target = targets[0]
     folder = finding.folder
@@ -200,7 +202,7 @@ def how_to_put_back(targets: Sequence[ScanTarget], finding: FileFinding) -> str:
 
     mount = add_mount(target.key, folder, is_anonymous)
     if finding.kind is not Kind.UPLOAD:
-        data = "files" if is_anonymous else "database"
+        data = "database" if finding.kind is Kind.DATABASE else "files"
         volume = target.service.removesuffix(target.key) + volume_key(target.key, folder, is_anonymous)
         send = on_node(target.node, shlex.join(["docker", "cp", f"{target.container[:12]}:{folder}/.", "-"]))
         return (

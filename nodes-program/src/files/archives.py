@@ -1,4 +1,4 @@
-"""Saves the databases and uploads of containers that are replaced or deleted."""
+"""Saves the data files of containers that are replaced or deleted."""
 
 import posixpath
 import shutil
@@ -19,14 +19,14 @@ from shared.engine import EngineError
 from shared.words import printable
 
 ARCHIVES = Path("/var/backups/digitalocean-swarm")
-# Ends the name of an archive whose files are only guessed to be data. Such an archive keeps no node.
-GUESS_SUFFIX = ".guess.tar"
 # The time limits for all archives of a node. A rollback gets the short limit.
 ARCHIVE_SECONDS = 3600
 QUICK_SECONDS = 5
 # The time limits for a call on another node, which includes the scan.
 SAVE_SECONDS = ARCHIVE_SECONDS + 2 * THOROUGH_SECONDS
 QUICK_SAVE_SECONDS = QUICK_SECONDS + SECONDS
+# Uploads come last, so that they do not use up the time of a database.
+SAVING_ORDER = (Kind.DATABASE, Kind.ANONYMOUS, Kind.OTHER, Kind.UPLOAD)
 
 COPY_FOLDER = 'docker cp "$2" - >"$1"'
 # overlayfs marks a deleted file with a character device. tar exits with 1 if a file changes meanwhile.
@@ -49,40 +49,30 @@ def scan_and_save_quickly(targets: Sequence[ScanTarget]) -> list[Scan]:
 
 
 def scan_and_save_replaced(targets: Sequence[ScanTarget]) -> list[Scan]:
-    """Like `scan_and_save_quickly`, but saves nothing of the containers that keep running. It saves no
-    guesses either, because they refuse no release, so each release would add an archive."""
+    """Like `scan_and_save_quickly`, but saves nothing of the containers that keep running."""
     scans = scan(targets)
-    save_findings([result for result in scans if not result.subject.is_live], QUICK_SECONDS, guesses=False)
+    save_findings([result for result in scans if not result.subject.is_live], QUICK_SECONDS)
     return scans
 
 
 def one_for_each_folder(findings: Iterable[FileFinding]) -> list[FileFinding]:
-    """A folder has one archive. Its first finding names a database, if the folder has any, and is a guess
-    only if all its findings are."""
+    """A folder has one archive. Its first finding names a database, if the folder has any."""
     by_folder: dict[str, FileFinding] = {}
-    for finding in sorted(findings, key=lambda finding: finding.is_guess):
+    for finding in findings:
         by_folder.setdefault(finding.folder, finding)
     return list(by_folder.values())
 
 
 def archive_path(target: ScanTarget, finding: FileFinding) -> Path:
-    path = ARCHIVES / archive_name(target, finding.folder)
-    return path.with_suffix(GUESS_SUFFIX) if finding.is_guess else path
+    return ARCHIVES / archive_name(target, finding.folder)
 
 
-def save_findings(scans: Sequence[Scan], seconds: float, guesses: bool = True) -> None:
-    """Saves the folders of these scans' findings, and gives each finding its `archive` or its `save_error`.
-    Uploads come last, so that they do not use up the time of a database.
-
-    guesses: whether to save the folders that have only guesses too."""
+def save_findings(scans: Sequence[Scan], seconds: float) -> None:
+    """Saves the folders of these scans' findings, and gives each finding its `archive` or `save_error`."""
     deadline = time.monotonic() + seconds
-    pending = [
-        (result, finding)
-        for result in scans
-        for finding in one_for_each_folder(result.findings if guesses else result.evidence)
-    ]
+    pending = [(result, finding) for result in scans for finding in one_for_each_folder(result.findings)]
 
-    for result, finding in sorted(pending, key=lambda entry: entry[1].kind is Kind.UPLOAD):
+    for result, finding in sorted(pending, key=lambda entry: SAVING_ORDER.index(entry[1].kind)):
         archive = save_error = ""
         try:
             archive = str(save_folder(result.subject, finding, deadline - time.monotonic()))
@@ -99,12 +89,13 @@ def save_findings(scans: Sequence[Scan], seconds: float, guesses: bool = True) -
 
 def save_folder(target: ScanTarget, finding: FileFinding, seconds: float) -> Path:
     """Saves a finding's folder as an archive, and returns the archive's path. If the finding covers many
-    paths (`is_merged`), only the container's writable layer, `layers[0]`, is archived."""
+    paths (`is_merged`), or files of other formats, which often lie beside the code, only the container's
+    writable layer, `layers[0]`, is archived."""
     if seconds <= 0:
         raise FilesError("no time is left")
 
     archive = archive_path(target, finding)
-    if finding.is_merged:
+    if finding.is_merged or finding.kind is Kind.OTHER:
         # `docker cp` would add the image's files and all volumes below the common parent.
         parent, name = posixpath.split(finding.folder)
         layer = ContainerFiles(target.container).layers[0]
@@ -133,7 +124,7 @@ def save_archive(archive: Path, seconds: float, script: str, *arguments: str) ->
 def describe_archives(scans: Sequence[Scan], may_refuse: bool = True) -> tuple[list[str], list[str]]:
     """Returns the warnings and the errors about the archives of containers that are about to be deleted.
 
-    may_refuse: whether an archive that could not be saved is an error. It never is for a guess."""
+    may_refuse: whether an archive that could not be saved is an error."""
     warnings = []
     errors = []
     for result in scans:
@@ -147,7 +138,7 @@ def describe_archives(scans: Sequence[Scan], may_refuse: bool = True) -> tuple[l
                     f"{what}. A copy stays on the node until you delete that copy. To download the copy, run"
                     f" {download_archive(target, archive)}"
                 )
-            elif may_refuse and not finding.is_guess:
+            elif may_refuse:
                 errors.append(
                     f"{failure}. If you need the files, run {download(target, finding.folder)}. Then delete"
                     f" the container with {removal(target)}, and try again."

@@ -51,7 +51,7 @@ def with_missed_files(result: Scan, earlier: Sequence[Scan]) -> Scan:
         replace(finding, save_error=result.error)
         for other in earlier
         if result.error and other.subject.container == result.subject.container
-        for finding in other.evidence
+        for finding in other.findings
         if finding.folder not in found
     ]
     return replace(result, findings=[*result.findings, *missed])

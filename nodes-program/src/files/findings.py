@@ -1,11 +1,11 @@
-"""Groups a container's databases and uploads by the folders at which volumes could protect them."""
+"""Groups a container's data files by the folders at which volumes could protect them."""
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from posixpath import dirname
 
-from files.kinds import CODE_EXTENSIONS, UPLOAD_EXTENSIONS, Kind
+from files.kinds import CODE_EXTENSIONS, DATABASE_FOLDERS, UPLOAD_EXTENSIONS, Kind
 from files.layers import ContainerFiles
 from model.mounts import contains_path
 
@@ -15,6 +15,10 @@ MOST_FINDINGS = 10
 MOST_RELATED_UPLOADS = 3
 # Folders of the file system hierarchy that are too general for a mount, even if the image has them empty.
 GENERAL_FOLDERS = ("/home", "/mnt", "/opt", "/root", "/srv", "/usr", "/var", "/var/lib", "/var/www")
+# A volume may cover the image's files with these extensions. Any other file may be a part of the program.
+DATA_EXTENSIONS = (*UPLOAD_EXTENSIONS, ".jpg", ".jpeg", ".png", ".gif", ".webp", ".mp4", ".pdf", ".csv")
+# The same beside files of other formats, which often start from a sample in the image.
+SAMPLE_EXTENSIONS = (*DATA_EXTENSIONS, ".json", ".jsonl", ".md", ".txt", ".xml", ".yaml", ".yml")
 
 
 @dataclass(frozen=True)
@@ -28,8 +32,8 @@ class FileFinding:
     has_image_files: bool = False
     # Whether the folder may contain code.
     has_program: bool = False
-    # Whether only the files' names suggest that they are data. Such a finding refuses nothing.
-    is_guess: bool = False
+    # LEGACY: whether version 0.13.0 would have let a release drop these files.
+    is_newly_counted: bool = False
     # Where the node has an archive of its folder.
     archive: str = ""
     # Why its folder could not be saved.
@@ -45,6 +49,11 @@ class FileFinding:
         return self.count > 1
 
     @property
+    def is_single_file(self) -> bool:
+        """Whether the finding stands only for the file at `path`, if its folder cannot get a volume."""
+        return self.kind is not Kind.UPLOAD and not self.is_merged
+
+    @property
     def must_move(self) -> bool:
         """Whether the files need a new folder, because a volume at their folder would hide the image's
         files."""
@@ -52,16 +61,15 @@ class FileFinding:
 
     @property
     def can_be_copied(self) -> bool:
-        """Whether a deployment can copy the files into a new volume. It copies a single database to another
-        folder, but no other files."""
-        return not self.must_move or (self.kind is Kind.DATABASE and not self.is_merged)
+        """Whether a deployment can copy the files into a new volume. It copies a single file to another
+        folder, but no uploads."""
+        return not self.must_move or self.is_single_file
 
     @property
     def place(self) -> str:
         """The path that identifies these files in the label `ignore-files`. This is their folder, or the file
-        itself for a single database whose folder cannot get a volume."""
-        is_file = self.must_move and self.kind is Kind.DATABASE and not self.is_merged
-        return self.path if is_file else self.folder
+        itself for a single file whose folder cannot get a volume."""
+        return self.path if self.must_move and self.is_single_file else self.folder
 
 
 def parents_of(path: str) -> Iterator[str]:
@@ -89,15 +97,16 @@ class Grouping:
     databases: Collection[str]
     # The folders in or below which the container has written code.
     code_folders: Collection[str]
-    # The uploads that only their names make uploads.
-    guesses: Collection[str]
+    # Its data files that are neither databases nor uploads.
+    others: Collection[str]
 
-    def findings(self, uploads: Iterable[str]) -> list[FileFinding]:
-        """Returns the findings for the container's databases and uploads. Databases come first, and are never
-        merged with uploads. A guess never stands for a folder that has evidence."""
+    def findings(self, upload_paths: Iterable[str]) -> list[FileFinding]:
+        """Returns the findings for the container's databases, uploads and other files, in that order. Files
+        of different kinds are never merged."""
         databases = self.findings_of(Kind.DATABASE, sorted(self.databases), [])
-        guesses_last = sorted(uploads, key=lambda path: path in self.guesses)
-        return [*databases, *self.findings_of(Kind.UPLOAD, guesses_last, databases)]
+        uploads = self.findings_of(Kind.UPLOAD, upload_paths, databases)
+        others = self.findings_of(Kind.OTHER, sorted(self.others), [*databases, *uploads])
+        return [*databases, *uploads, *(replace(finding, is_newly_counted=True) for finding in others)]
 
     def findings_of(
         self, kind: Kind, paths: Iterable[str], earlier: Sequence[FileFinding]
@@ -109,7 +118,7 @@ class Grouping:
         findings = []
         for path in paths:
             if protected.isdisjoint(parents_of(path)):
-                finding = replace(self.finding_for(kind, path), is_guess=path in self.guesses)
+                finding = self.finding_for(kind, path)
                 findings.append(finding)
                 if not finding.must_move:
                     protected.add(finding.folder)
@@ -119,24 +128,44 @@ class Grouping:
         """Returns the finding for one file, with the folder at which a volume should be mounted to protect
         it.
 
-        If the folder also has files of the image, the finding says so, and whether they may be code. For an
-        upload, the folder is widened to the outermost parent without mounts, code or files of the image."""
+        If the folder also has files of the image, the finding says so, and whether they may be code.
+        Except for a database, the folder is widened to the outermost parent without mounts, code or files of
+        the image."""
         folder = dirname(path)
         # Redis keeps its log in a subfolder of its data.
         if folder.endswith("/appendonlydir") and not self.has_image_files(dirname(folder)):
             folder = dirname(folder)
         if folder == "/" or self.has_image_files(folder):
-            has_program = contains_path(folder, self.files.working_dir) or any(
-                name.endswith(CODE_EXTENSIONS) for name in self.files.image_files(folder)
-            )
-            return FileFinding(kind, path, folder, has_image_files=True, has_program=has_program)
+            return self.finding_beside_image(kind, path, folder)
 
         # Uploads are often sorted into subfolders, such as one for each month.
-        for outer in mountable_parents(folder, self.files.working_dir) if kind is Kind.UPLOAD else ():
+        for outer in mountable_parents(folder, self.files.working_dir) if kind is not Kind.DATABASE else ():
             if self.has_mount(outer) or outer in self.code_folders or self.has_image_files(outer):
                 break
             folder = outer
         return FileFinding(kind, path, folder)
+
+    def finding_beside_image(self, kind: Kind, path: str, folder: str) -> FileFinding:
+        """Returns the finding for a file in a folder that also has files of the image."""
+        if kind is not Kind.OTHER:
+            has_program = contains_path(folder, self.files.working_dir) or any(
+                name.endswith(CODE_EXTENSIONS) for name in self.files.image_files(folder)
+            )
+        elif database := self.database_folder_in_image(path):
+            folder = database
+            has_program = False
+        else:
+            has_program = not self.has_only_data(folder, SAMPLE_EXTENSIONS)
+        return FileFinding(kind, path, folder, has_image_files=True, has_program=has_program)
+
+    def database_folder_in_image(self, path: str) -> str:
+        """Returns the outermost folder above a file in which the image has a database, as after the
+        installation of Debian's PostgreSQL. Returns an empty string if there is none."""
+        for folder in reversed(list(mountable_parents(path, self.files.working_dir))):
+            for names in DATABASE_FOLDERS:
+                if all(self.files.is_in_image(f"{folder}/{name}") for name in names):
+                    return folder
+        return ""
 
     def merge_crowded(self, kind: Kind, findings: Sequence[FileFinding]) -> list[FileFinding]:
         """Merges the findings of each folder that has too many to list. The deepest folders are merged first,
@@ -159,27 +188,30 @@ class Grouping:
 
     def merge(self, folder: str, findings: Sequence[FileFinding]) -> FileFinding:
         """Returns one finding that stands for all these findings in or below a folder."""
-        # Any file of the image may be part of the program, unless it looks like the data.
-        has_only_data = (
-            not is_general(folder, self.files.working_dir)
-            and folder not in self.code_folders
-            and not self.has_mount(folder)
-            and all(
-                path in self.databases or path.lower().endswith(UPLOAD_EXTENSIONS)
-                for path in self.files.image_files(folder)
-            )
-        )
-        is_database = findings[0].kind is Kind.DATABASE
-        examples = [finding.path if is_database else finding.folder for finding in findings]
+        kind = findings[0].kind
+        extensions = SAMPLE_EXTENSIONS if kind is Kind.OTHER else DATA_EXTENSIONS
+        examples = [finding.folder if kind is Kind.UPLOAD else finding.path for finding in findings]
 
         return replace(
             findings[0],
             folder=folder,
             has_image_files=self.has_image_files(folder),
-            has_program=not has_only_data,
-            is_guess=all(finding.is_guess for finding in findings),
+            has_program=not self.has_only_data(folder, extensions),
             count=sum(finding.count for finding in findings),
-            examples=tuple(examples[: MOST_FINDINGS if is_database else MOST_RELATED_UPLOADS]),
+            examples=tuple(examples[: MOST_FINDINGS if kind is Kind.DATABASE else MOST_RELATED_UPLOADS]),
+        )
+
+    def has_only_data(self, folder: str, extensions: tuple[str, ...]) -> bool:
+        """Returns whether a volume at a folder would cover only the container's data, and the image's files
+        with these extensions."""
+        return (
+            not is_general(folder, self.files.working_dir)
+            and folder not in self.code_folders
+            and not self.has_mount(folder)
+            and all(
+                path in self.databases or path in self.others or path.lower().endswith(extensions)
+                for path in self.files.image_files(folder)
+            )
         )
 
     def has_mount(self, folder: str) -> bool:

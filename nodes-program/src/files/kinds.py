@@ -1,10 +1,10 @@
-"""Decides what a written file is likely to be."""
+"""Recognizes the formats that get their own advice, and that are data even if a starting container has
+written them. disposable.py decides which files are no data."""
 
 import os
 import re
 from collections.abc import Collection
 from enum import Enum
-from typing import Optional
 
 HEADER_BYTES = 32
 
@@ -46,53 +46,21 @@ UPLOAD_HEADERS_BY_EXTENSION = {
     (".doc", ".xls"): rb"\xd0\xcf\x11\xe0",
     (".mp3",): rb"ID3|\xff[\xe0-\xff]",
 }
-UPLOAD_EXTENSIONS = (
-    *(".jpg", ".jpeg", ".png", ".gif", ".webp", ".mp4", ".pdf", ".csv"),
-    *(extension for extensions in UPLOAD_HEADERS_BY_EXTENSION for extension in extensions),
-)
 CODE_EXTENSIONS = (".css", ".js", ".mjs", ".php", ".py", ".rb")
-
-# The names of files and folders that a program can do without.
-EXPENDABLE_NAMES = (
-    # Caches
-    r"(.*[._-])?caches?([._-]?dir|\.(db|sqlite3?)(-wal|-shm|-journal)?)?",
-    r"celerybeat-schedule.*",
-    # Logs
-    r"logs?|.*\.log([._-][\d._-]+)?(\.gz)?|(access|error)_log|nohup\.out",
-    # Temporary files, and uploads in progress
-    r"(.*[._-])?te?mp",
-    r".*\.(pid|lock|part|partial|filepart|crdownload|upload|uploading)",
-    # Compiled files and installed packages
-    r".*\.(pyc|class|o|so|beam)|__pycache__|\.next|\.nuxt|\.svelte-kit",
-    r"node_modules|(site|dist)-packages|\.?venv|\.npm|\.gradle|\.m2",
-    # The profiles of headless browsers
-    r"chromium|google-chrome|\.mozilla|\.pki|nssdb",
-)
-SYSTEM_FOLDERS = (
-    *("/dev", "/proc", "/run", "/sys", "/var/run"),
-    # An entrypoint may install packages.
-    *("/var/lib/apt", "/var/lib/dnf", "/var/lib/rpm", "/usr/lib/sysimage"),
-    *("/usr/share/doc", "/usr/share/icons", "/usr/share/pixmaps"),
-    # Debian's nginx buffers requests and responses here.
-    "/var/lib/nginx",
-)
 
 DATABASE_HEADER = re.compile(b"|".join(DATABASE_HEADERS), re.DOTALL)
 UPLOAD_HEADER = re.compile(b"|".join(UPLOAD_HEADERS), re.DOTALL)
-EXPENDABLE_NAME = re.compile("|".join(EXPENDABLE_NAMES), re.IGNORECASE)
+UPLOAD_EXTENSIONS = tuple(extension for extensions in UPLOAD_HEADERS_BY_EXTENSION for extension in extensions)
+DATABASE_MARKERS = frozenset(names[0] for names in DATABASE_FOLDERS)
 
 
 class Kind(Enum):
     DATABASE = "a database"
     UPLOAD = "what look like uploads"
-    # Scripts and style sheets. Pictures that were written with them are assets, and no uploads.
-    CODE = "code"
+    # A file of any other format.
+    OTHER = "what looks like data"
     # Any file in an anonymous volume.
     ANONYMOUS = "files in an anonymous volume"
-
-
-def is_expendable(name: str) -> bool:
-    return bool(EXPENDABLE_NAME.fullmatch(name))
 
 
 def is_database_folder(names: Collection[str]) -> bool:
@@ -107,18 +75,16 @@ def header_of(path: str) -> bytes:
         os.close(file)
 
 
-def has_content_of_upload(path: str, header: bytes) -> bool:
-    """Returns whether a file's first bytes are those of a picture, a recording or a document."""
-    return bool(UPLOAD_HEADER.match(header)) or any(
-        path.lower().endswith(extensions) and re.match(pattern, header)
-        for extensions, pattern in UPLOAD_HEADERS_BY_EXTENSION.items()
-    )
-
-
-def kind_of(path: str, header: bytes) -> Optional[Kind]:
-    """Guesses from its name and first bytes whether a file is a database, an upload or code."""
+def kind_of(path: str, header: bytes) -> Kind:
+    """Returns the kind of a file, from its name and first bytes."""
     if DATABASE_HEADER.match(header):
         return Kind.DATABASE
-    if has_content_of_upload(path, header) or path.lower().endswith(UPLOAD_EXTENSIONS):
+    if UPLOAD_HEADER.match(header):
         return Kind.UPLOAD
-    return Kind.CODE if path.endswith(CODE_EXTENSIONS) else None
+
+    name = path.lower()
+    is_document = name.endswith(UPLOAD_EXTENSIONS) and any(
+        name.endswith(extensions) and re.match(pattern, header)
+        for extensions, pattern in UPLOAD_HEADERS_BY_EXTENSION.items()
+    )
+    return Kind.UPLOAD if is_document else Kind.OTHER

@@ -176,8 +176,10 @@ class ContainerFiles:
         # path, because the volume's path may be a link.
         if status.st_ctime < self.started_at:
             return False
-        is_in_image = any(os.path.lexists(image_layer + path) for image_layer in self.layers[1:])
-        return not is_in_image
+        return not self.is_in_image(path)
+
+    def is_in_image(self, path: str) -> bool:
+        return any(os.path.lexists(image_layer + path) for image_layer in self.layers[1:])
 
     def image_files(self, folder: str) -> Iterator[str]:
         """Yields the image's files below a folder, without placeholders such as `.gitkeep`."""

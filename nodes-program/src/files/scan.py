@@ -1,46 +1,31 @@
 """Decides which files a container would lose if it were replaced. Every warning, refusal and archive of such
 files is based on this search.
 
-In the container's writable layer, databases and uploads count. In an anonymous volume, any file that the
-container has written counts, unless it was installed together with code. Unchanged files of the image never
-count, and neither do caches, logs, compiled files and uploads in progress.
+written.py decides which of the files are data.
 """
 
-import math
-import os
 import subprocess
 import time
 from collections import deque
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from itertools import islice, zip_longest
-from posixpath import dirname
 
 from client.containers import NOT_FOUND, is_deleted
 from files import FilesError, UnsupportedStorageError
-from files.findings import FileFinding, Grouping, mountable_parents, parents_of
-from files.kinds import (
-    JOURNALS,
-    SYSTEM_FOLDERS,
-    Kind,
-    has_content_of_upload,
-    header_of,
-    is_expendable,
-    kind_of,
-)
+from files.disposable import SYSTEM_FOLDERS, is_expendable
+from files.findings import FileFinding, parents_of
+from files.kinds import JOURNALS
 from files.layers import BATCH, ContainerFiles
 from files.scan_targets import ScanTarget
+from files.written import WrittenData
 from model.mounts import contains_path
 from shared.engine import EngineError
 
 # The time limit for all containers of a node.
 SECONDS = 2
 THOROUGH_SECONDS = 30
-# A picture is an asset if code was written near it within this time, as by Django's `collectstatic`.
-ASSET_SECONDS = 30
-# That applies only for this long after a container was created.
-START_SECONDS = 600
 
 
 @dataclass
@@ -61,8 +46,9 @@ class Scan:
 
     @property
     def evidence(self) -> list[FileFinding]:
-        """The findings that can refuse a change."""
-        return [finding for finding in self.findings if not finding.is_guess]
+        """The findings that can refuse a release."""
+        is_lenient = self.subject.predates_upgrade
+        return [finding for finding in self.findings if not (is_lenient and finding.is_newly_counted)]
 
 
 def scan(targets: Sequence[ScanTarget], is_thorough: bool = False) -> list[Scan]:
@@ -107,13 +93,8 @@ class Scanner:
 
     def __init__(self, target: ScanTarget) -> None:
         self.result = Scan(target)
-        self.databases: set[str] = set()
-        # By folder, and by whether it is a guess: the time and the path of the newest possible upload.
-        self.uploads: dict[tuple[str, bool], tuple[float, str]] = {}
-        # By folder: when code was first and last written in or below it.
-        self.code: dict[str, tuple[float, float]] = {}
-        # By the path of an anonymous volume: the time and the path of the newest file that may be data.
-        self.volume_files: dict[str, tuple[float, str]] = {}
+        # The data of each anonymous volume, and then that of the layer.
+        self.places: list[WrittenData] = []
         self.steps = self.search()
 
     def search(self) -> Iterator[None]:
@@ -130,10 +111,14 @@ class Scanner:
             self.result.anonymous_paths = sorted(self.files.anonymous_volumes)
 
             # The searches take turns, so that a large volume does not hide a database in the layer.
-            searches = [self.search_volume(folder) for folder in self.result.anonymous_paths]
+            self.places = [
+                WrittenData(self.files, folder)
+                for folder in self.result.anonymous_paths
+                if not any(map(self.is_skipped, [folder, *parents_of(folder)]))
+            ]
             if target.is_in_stack and "/" not in self.skipped:
-                searches.append(self.search_layer())
-            for _ in zip_longest(*searches):
+                self.places.append(WrittenData(self.files))
+            for _ in zip_longest(*map(self.search_place, self.places)):
                 yield
         self.add_collected_findings()
 
@@ -149,24 +134,15 @@ class Scanner:
             self.result.error = "" if is_deleted(self.result.subject.container) else str(error)
             self.result.is_checkable = not isinstance(error, UnsupportedStorageError)
 
-    def search_layer(self) -> Iterator[None]:
+    def search_place(self, place: WrittenData) -> Iterator[None]:
+        """Searches the layer or an anonymous volume, until further files would not change the findings."""
         with self.storing_errors():
-            for path, entry in self.files.written("/", self.is_skipped):
+            for path, entry in self.files.written(place.volume or "/", self.is_skipped):
                 yield
                 if entry.is_file(follow_symlinks=False):
                     with suppress(FileNotFoundError):
-                        self.read_in_layer(path, entry)
-
-    def search_volume(self, folder: str) -> Iterator[None]:
-        """Searches the anonymous volume at `folder`, until a written file is certain to be data."""
-        if any(map(self.is_skipped, [folder, *parents_of(folder)])):
-            return
-
-        with self.storing_errors():
-            for path, entry in self.files.written(folder, self.is_skipped):
-                yield
-                with suppress(FileNotFoundError):
-                    if entry.is_file(follow_symlinks=False) and self.read_in_volume(folder, path, entry):
+                        place.read(path, entry)
+                    if place.is_complete:
                         return
 
     def is_skipped(self, path: str) -> bool:
@@ -174,67 +150,6 @@ class Scanner:
             return True
         return is_expendable(path.rpartition("/")[2]) and not contains_path(path, self.files.working_dir)
 
-    def read_in_layer(self, path: str, entry: "os.DirEntry[str]") -> None:
-        """Classifies a written file by its name and first bytes, and adds it to `databases`, `uploads` or
-        `code`. Unchanged files of the image are ignored."""
-        header = header_of(entry.path)
-        kind = kind_of(path, header)
-        if kind is None or not self.files.is_changed(path, entry):
-            return
-
-        written_at = entry.stat(follow_symlinks=False).st_ctime
-        if kind is Kind.DATABASE:
-            self.databases.add(path.removesuffix("-wal"))
-        elif kind is Kind.CODE:
-            self.add_code(mountable_parents(path, self.files.working_dir), written_at)
-        elif path not in self.files.files_being_written:
-            key = (dirname(path), not has_content_of_upload(path, header))
-            self.uploads[key] = max(self.uploads.get(key, (0, "")), (written_at, path))
-
-    def read_in_volume(self, folder: str, path: str, entry: "os.DirEntry[str]") -> bool:
-        """Adds a written file of the anonymous volume at `folder` to `volume_files` or `code`. Returns
-        whether the file is data, whatever else the volume has."""
-        if not self.files.is_changed(path, entry):
-            return False
-        kind = kind_of(path, header_of(entry.path))
-        written_at = entry.stat(follow_symlinks=False).st_ctime
-        if kind is Kind.CODE:
-            self.add_code([folder], written_at)
-            return False
-        if kind is Kind.UPLOAD and path in self.files.files_being_written:
-            return False
-
-        if kind is Kind.DATABASE or written_at > self.files.created_at + START_SECONDS + ASSET_SECONDS:
-            self.volume_files[folder] = (math.inf, path)
-            return True
-        self.volume_files[folder] = max(self.volume_files.get(folder, (0, "")), (written_at, path))
-        return False
-
-    def add_code(self, folders: Iterable[str], written_at: float) -> None:
-        """Notes that code was written in or below these folders, if the container was still starting."""
-        for folder in folders if written_at < self.files.created_at + START_SECONDS else ():
-            first, last = self.code.get(folder, (written_at, written_at))
-            self.code[folder] = (min(first, written_at), max(last, written_at))
-
     def add_collected_findings(self) -> None:
         """Adds the files that were collected so far to the result."""
-        self.result.findings += [
-            FileFinding(Kind.ANONYMOUS, path, folder, volume=self.files.mounts[folder]["Name"])
-            for folder, (written_at, path) in sorted(self.volume_files.items())
-            if not self.came_with_code([folder], written_at)
-        ]
-
-        uploads = [
-            path
-            for written_at, path in self.uploads.values()
-            if not self.came_with_code(mountable_parents(path, self.files.working_dir), written_at)
-        ]
-        guesses = {path for (_, is_guess), (_, path) in self.uploads.items() if is_guess}
-        if self.databases or uploads:
-            self.result.findings += Grouping(self.files, self.databases, self.code, guesses).findings(uploads)
-
-    def came_with_code(self, folders: Iterable[str], written_at: float) -> bool:
-        """Returns whether code was written in one of these folders at about this time. A file of that time
-        is then a static asset, or a part of the program."""
-        periods = [self.code[folder] for folder in folders if folder in self.code]
-        return any(first - ASSET_SECONDS <= written_at <= last + ASSET_SECONDS for first, last in periods)
+        self.result.findings += [finding for place in self.places for finding in place.findings()]

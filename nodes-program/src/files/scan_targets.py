@@ -30,6 +30,8 @@ class ScanTarget:
     # The paths at which the service has volumes now.
     mounted: Sequence[str] = ()
     keeps_files: bool = True
+    # LEGACY: whether a release is about to replace a container that version 0.13.0 or older has deployed.
+    predates_upgrade: bool = False
 
     @property
     def is_in_stack(self) -> bool:

@@ -13,8 +13,9 @@ from urllib.parse import quote
 
 from client.containers import NOT_FOUND, is_deleted
 from files import FilesError
+from files.disposable import is_expendable
 from files.images import lacks_path, opened_image
-from files.kinds import JOURNALS, is_expendable
+from files.kinds import JOURNALS
 from files.layers import COPIED, ContainerFiles, walk
 from files.rebase import rebase
 from model.mounts import contains_path, is_inside

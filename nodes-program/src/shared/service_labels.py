@@ -45,6 +45,8 @@ UNMOUNT_LABEL = "digitalocean-swarm.unmount"
 IGNORE_FILES_LABEL = "digitalocean-swarm.ignore-files"
 # Set by users: `PATH:TARGET`, separated by commas. The new volume at TARGET gets the container's PATH.
 MOVE_FILES_LABEL = "digitalocean-swarm.move-files"
+# The time after which the service's tasks are from a version later than 0.13.0. See model/upgrade.py.
+UPGRADED_LABEL = "digitalocean-swarm.upgraded-after"
 # While the service waits for copies of its files: their sources as JSON. See deploy/apply/shadowed.py.
 COPYING_LABEL = "digitalocean-swarm.copying"
 # Set by users to `application` or `database`: decides the service's rollbacks and replicas.

@@ -60,8 +60,7 @@ def test_a_removal_stops_only_if_files_that_it_has_found_cannot_be_saved(cluster
     [error] = written.archive_before_deletion(False, found)
     assert "/app/state/db" in error and "could not be saved: n0 is unchecked: the task did not start" in error
 
-    guessed = [replace(scan, findings=[replace(DATABASE, is_guess=True)]) for scan in found]
-    for is_recovery, scans in ((True, found), (False, guessed), (False, [])):
+    for is_recovery, scans in ((True, found), (False, [])):
         assert written.archive_before_deletion(is_recovery, scans) == []
 
 

@@ -23,15 +23,18 @@ from deploy.output import print_plan
 from deploy.plan.operations import AliasRemoval, Kind
 from deploy.plan.partial import plan_partial
 from deploy.prepare import Prepared
+from deploy.verify.written_files import WrittenFiles
 from files import layers
 from model.service import State
 from model.spec import ServiceSpec
+from shared.service_labels import UPGRADED_LABEL
 
 VOLUME = "a" * 64
 NEXT = {"environment": {"VERSION": "2"}}
 IGNORED = {"labels": {"digitalocean-swarm.ignore-files": "/data"}}
 DISPOSABLE = {"labels": {"digitalocean-swarm.disposable": "true"}}
 DUMP = {"dump.rdb": b"REDIS0011"}
+ORDERS = {"srv/shop/orders.json": b"[1]"}
 INSTALLED = {"index.php": b"<?php", "images/logo.png": PNG, "license.txt": b"GPL"}
 
 
@@ -60,6 +63,16 @@ class Redis:
 
     def write(self, files):
         save(self.folder / "volume", files)
+
+    def write_later(self, files):
+        """Writes files into the layer, long after the container's start."""
+        self.details["Created"] = iso_time(time.time() - 86400)
+        save(self.folder / "upper", files)
+
+    def predate_upgrade(self):
+        running = self.cluster.services["shop_redis"]
+        labels = {key: value for key, value in running.spec.labels.items() if key != UPGRADED_LABEL}
+        self.cluster.services["shop_redis"] = replace(running, spec=running.spec.changed(Labels=labels))
 
     def copy_from_image(self, files, path_in_image="data"):
         save(self.folder / "lower" / path_in_image, files)
@@ -252,7 +265,7 @@ def test_fewer_replicas_are_refused_too(redis):
 
 def test_data_that_an_installed_program_writes_later_is_refused(redis, monkeypatch):
     redis.write(INSTALLED)
-    monkeypatch.setattr("files.scan.ASSET_SECONDS", 0)
+    monkeypatch.setattr("files.written.ASSET_SECONDS", 0)
     redis.write({"notes.json": b"{}"})
     notes = redis.folder / "volume/notes.json"
     # The file system's clock is coarse.
@@ -275,10 +288,57 @@ def test_data_that_an_installed_program_writes_later_is_refused(redis, monkeypat
         ({"1/a.csv": b"a,b", "2/a": PNG, "3/a.csv": b"a,b"}, True),
     ],
 )
-def test_a_name_alone_gives_a_warning_but_refuses_nothing(redis, written, is_refused):
+def test_only_its_content_makes_a_file_of_the_start_an_upload(redis, written, is_refused):
     save(redis.folder / "upper/files", written)
-    assert redis.verdicts() == {**all_say(is_refused), "rollback": True, "status": True}
-    assert any("this release drops files" in text for text in redis.preview()) != is_refused
+    assert redis.verdicts() == all_say(is_refused)
+
+
+def test_all_commands_protect_a_file_of_unknown_format(redis):
+    redis.write_later(ORDERS)
+    assert redis.verdicts() == all_say(True)
+    [refusal] = redis.refusals()
+    assert redis.refusals({**NEXT, **label_in(refusal, "If the files do not matter")}) == []
+
+
+def test_the_first_release_after_an_upgrade_saves_newly_counted_files(redis, monkeypatch):
+    redis.predate_upgrade()
+    redis.write_later(ORDERS)
+    redis.write({"users.php": b"<?php"})
+    assert redis.verdicts() == {**all_say(True), "preview": False, "deployment": False}
+    assert sum("this release saves the files" in text for text in redis.preview()) == 2
+
+    saved = []
+    monkeypatch.setattr("files.archives.save_folder", lambda _, finding, __: saved.append(finding.folder))
+    swarm = redis.cluster.swarm
+    plan = redis.cluster.plan(redis.next_request(NEXT))
+    scans = find_losses(swarm, plan, may_refuse=True, is_quick=False).scans
+    files = WrittenFiles(Mock(), swarm, plan, Mock(services=redis.cluster.services))
+    assert files.archive_before_deletion(False, scans) == []
+    assert saved == ["/data", "/srv/shop"]
+
+
+@pytest.mark.parametrize(("folder", "files"), [("upper/srv/a", {"1": PNG}), ("volume", ORDERS)])
+def test_what_refused_a_release_before_an_upgrade_still_does(redis, folder, files):
+    redis.predate_upgrade()
+    redis.write_later(ORDERS)
+    save(redis.folder / folder, files)
+    assert redis.refusals()
+
+
+def test_only_the_containers_from_before_an_upgrade_are_excused(redis):
+    redis.predate_upgrade()
+    redis.write_later(ORDERS)
+    [old] = redis.cluster.services["shop_redis"].tasks
+    redis.cluster.deploy(redis.next_request({}))
+    assert redis.refusals() == []
+
+    # A failed release may leave the old task running.
+    for version, created_at in enumerate([old.created_at, old.created_at + 60], start=3):
+        redis.cluster.deploy(redis.next_request({"environment": {"VERSION": str(version)}}))
+        redis.cluster.deploy(redis.next_request({"environment": {"VERSION": str(version)}}))
+        running = redis.cluster.services["shop_redis"]
+        redis.cluster.services["shop_redis"] = replace(running, tasks=[replace(old, created_at=created_at)])
+        assert bool(redis.refusals()) == (created_at != old.created_at)
 
 
 def label_in(refusal, condition):

@@ -265,22 +265,16 @@ def test_only_a_replaced_container_gets_an_archive(found, monkeypatch):
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="needs timeout")
-@pytest.mark.usefixtures("docker")
-def test_a_guess_neither_fills_a_node_nor_keeps_it(found, monkeypatch):
-    found({"app/exports/report.csv": b"a,b"})
-    monkeypatch.setattr(archives, "QUICK_SECONDS", 600)
-    monkeypatch.setattr(node_removal, "ARCHIVES", archives.ARCHIVES)
-    [warning] = warnings_of(archives.scan_and_save_replaced([replace(SUBJECT, is_live=False)]))
-    assert "docker cp" in warning.fix and not archives.ARCHIVES.exists()
+def test_a_file_beside_the_code_is_saved_without_the_image_and_keeps_the_node(found, tmp_path, monkeypatch):
+    layers.ask()["Created"] = iso_time(time.time() - 86400)
+    found({"app/orders.json": b"[1]"})
+    for module in (archives, node_removal):
+        monkeypatch.setattr(module, "ARCHIVES", tmp_path / "archives")
 
-    [text], _ = archives.describe_archives(archives.scan_and_save([SUBJECT]))
-    [archive] = archives.ARCHIVES.iterdir()
-    assert f"sudo cat {archive}" in text
-    assert node_removal.files_of_node([]).archives == []
-
-    found({"app/exports/z": PNG})
     archives.scan_and_save([SUBJECT])
-    assert node_removal.files_of_node([]).archives == [archive_name(SUBJECT, "/app/exports")]
+    [name] = node_removal.files_of_node([]).archives
+    with tarfile.open(tmp_path / "archives" / name) as archive:
+        assert [os.path.normpath(member.name) for member in archive if member.isfile()] == ["app/orders.json"]
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="needs timeout")

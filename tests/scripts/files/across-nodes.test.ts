@@ -1,3 +1,4 @@
+import { advisedEntry, permit } from "../helpers/data-host";
 import { ASKED_BY_LABEL } from "../helpers/fake-asks";
 import { SCRIPTS } from "../helpers/fake-host";
 import { released, type Shop, web } from "../helpers/released-stack";
@@ -150,28 +151,28 @@ describe("a node that leaves", () => {
       (host.engine.swarm.Spec.Labels = { ...host.engine.swarm.Spec.Labels, [key]: value });
     // The fake engine moves no tasks.
     label("digitalocean-swarm.allow-missing-replicas", "true");
-    return { host, leave, label };
+    return { host, leave };
   }
 
   test.each([
     ["a database", [DATABASE], [], /- web-state:\/state/],
     ["an archive", [], ["shop_web-state-c0ffee.tar"], /shop_web-state-c0ffee.tar.*sudo tar -c/],
   ])("stays active for %s, until deleteData names its droplet", async (_, findings, archives, text) => {
-    const { host, leave, label } = await leaving(findings, archives);
+    const { host, leave } = await leaving(findings, archives);
     const { code, stderr } = await leave();
     expect([code, stderr]).toEqual([1, expect.stringMatching(text)]);
     expect(host.engine.node(WORKER).Spec.Availability).toBe("active");
 
-    label(
-      "digitalocean-swarm.data.delete",
-      JSON.stringify([/add (\S+) to the cluster's deleteData/.exec(stderr)?.[1]]),
-    );
+    // An entry that has preceded this swarm covers nothing.
+    const entry = advisedEntry(stderr);
+    await permit(host, [entry], [entry]);
+    await permit(host, [advisedEntry((await leave()).stderr)]);
     expect(await leave()).toMatchObject({ code: 0 });
     expect(host.hasNode(WORKER)).toBe(false);
   });
 
-  test("is not kept by a guess or by an incomplete search", async () => {
-    const { leave } = await leaving([{ ...DATABASE, is_guess: true }], [], "I/O error");
+  test("is not kept by an incomplete search", async () => {
+    const { leave } = await leaving([], [], "I/O error");
     expect(await leave()).toMatchObject({
       code: 0,
       stderr: expect.stringMatching(/note: .*I\/O error/) as string,

@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from deploy.model.facts import ImageConfig
 from deploy.plan.operations import Action, Plan, PlanWarning
 from files.advice import add_mount, how_to_ignore_path
-from files.kinds import is_expendable
+from files.disposable import is_expendable
 from model.mounts import contains_path, has_disposable_label, is_inside
 from model.service import Lifecycle
 from model.spec import ServiceSpec

@@ -1,5 +1,6 @@
 """Finds the files that a plan would take from running services. A release that would drop such files is
-refused. A rollback and a recovery only warn of them."""
+refused. A rollback and a recovery only warn of them, and so does a release of the files that model/upgrade.py
+describes."""
 
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
@@ -17,6 +18,7 @@ from files.scan import Scan, scan, scan_thoroughly
 from files.scan_targets import ScanTarget, has_no_data, mounted_paths, scan_targets_of
 from model.service import Lifecycle, Service
 from model.swarm import Swarm
+from model.upgrade import containers_before_upgrade
 from shared.service_labels import IGNORE_FILES_LABEL
 from shared.words import printable
 
@@ -154,12 +156,17 @@ class Losses:
             [result for result in self.scans if result.subject.service not in refused]
         ):
             name = warning.target.service
+            condition = IF_REBUILT if name in uncertain else ""
             if name in self.plan.removals:
                 yield f"{change} removes {name}, and {self.how_files_are_saved(name)}"
             elif name in scaled_down_services(self.swarm, self.plan):
                 yield f"{change} scales {name} down, and {self.how_files_are_saved(name)}"
+            elif self.may_refuse:
+                yield (
+                    f"{condition}{warning.what}. The container is from before the upgrade, so this release"
+                    f" saves the files in {ARCHIVES}, and later releases are refused. {warning.fix}"
+                )
             else:
-                condition = IF_REBUILT if name in uncertain else ""
                 yield f"{condition}{change} drops files: {warning.what}. {warning.fix}"
 
     def how_files_are_saved(self, name: str) -> str:
@@ -195,6 +202,8 @@ def find_losses(
     names |= {removal.service for removal in plan.alias_removals if removal.service in plan.services}
     services = [service for name, service in swarm.services.items() if name in names]
 
+    earlier = containers_before_upgrade([*services, *others])
+
     targets = []
     for target in scan_targets_of(swarm, [*services, *others]):
         if target.is_live:
@@ -204,7 +213,8 @@ def find_losses(
                 for source in plan.sources_to_read
                 if source.service == target.service and not is_volume_of_others(swarm, source)
             ]
-            targets.append(replace(planned, ignored=[*planned.ignored, *copied]))
+            ignored = [*planned.ignored, *copied]
+            targets.append(replace(planned, ignored=ignored, predates_upgrade=target.container in earlier))
 
     if is_quick:
         scans = scan_nodes(targets, scan, QUICK_SEARCH_SECONDS, QUICK_START_SECONDS)

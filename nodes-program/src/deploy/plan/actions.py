@@ -18,6 +18,7 @@ from model.one_offs import may_be_one_off
 from model.service import Lifecycle, Service, State
 from model.spec import ServiceSpec
 from model.swarm import Node, Swarm
+from model.upgrade import with_upgrade_time
 
 
 class Unscheduled(Enum):
@@ -44,8 +45,8 @@ def plan_service(
     draft: the desired service, paired with the running service.
     needs: the services that must be ready first.
     sites: tells which services are databases, and which call each other."""
-    spec = placement.specs[draft.key]
     running = draft.running
+    spec = with_upgrade_time(placement.specs[draft.key], running, is_new_version=not draft.has_same_version)
     lifecycle = draft.lifecycle
     if spec.defines_job:
         # The job was placed with the one replica that a run has.

@@ -1,4 +1,4 @@
-"""Saves the databases and uploads that a deployment takes from a service, and warns of those that it leaves
+"""Saves the data files that a deployment takes from a service, and warns of those that it leaves
 outside volumes."""
 
 from collections.abc import Mapping, Sequence
@@ -47,6 +47,17 @@ class WrittenFiles:
         changed = [service for service in self.plan.services.values() if service.action.changes_tasks]
         changes = {**dict.fromkeys(self.plan.removals), **{service.name: service.spec for service in changed}}
         targets = [with_planned_labels(target, self.plan) for target in self.deleted_by(changes)]
+
+        # LEGACY: only the archive protects these files, because new tasks that crash soon push the stopped
+        # container out of the swarm's history.
+        deleted = {target.container for target in targets}
+        tolerated = [
+            result.subject
+            for result in earlier
+            if result.findings != result.evidence and result.subject.container not in deleted
+        ]
+        if tolerated:
+            save_before_deletion(tolerated, self.console.warn, may_refuse=False, earlier=earlier)
 
         is_up = self.plan.kind is Kind.UP
         return save_before_deletion(
