@@ -127,8 +127,9 @@ export interface SwarmClusterArgs {
    * The names of data that `pulumi up` is allowed to delete: Docker volumes (`shop_rows`), paths on nodes
    * (`/srv/files`) and block volumes (`db-0-data`). `pulumi up` refuses an edit that would lose any other data, and its
    * error shows the name to add here. The name of a droplet permits deleting its files outside volumes, or a former member of
-   * whose data the swarm has no record. Listing a name deletes nothing; it only permits the deletion. Remove the name
-   * afterwards, or it will also permit deleting future data with the same name. @default []
+   * whose data the swarm has no record. Listing a name deletes nothing; it only permits the deletion. An entry covers
+   * only the copies that exist when you add it, and none that is created later under the same name. To consent again, add a
+   * number to the name, as in `shop_rows@2`. @default []
    *
    * @example
    * deleteData: ["shop_rows", "db-0-data"]

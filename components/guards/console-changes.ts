@@ -8,6 +8,7 @@ import { log } from "../common/log";
 import { known } from "../common/run";
 import { wasSkipped } from "../common/skipped";
 import type { LastCluster } from "../last-state/cluster";
+import type { BlockVolumeConsents } from "../last-state/consents";
 import type { IpAssignment } from "../network/assignment";
 import { deletedVolumeMessage, type MissingVolume } from "../nodes/missing-volumes";
 import { lookUpNode, type WantedNode } from "../nodes/node";
@@ -31,21 +32,24 @@ export function warnOfDroplets(existingCluster: ExistingCluster): void {
  * @throws UserError if a volume was deleted, and neither `snapshot` nor `deleteData` says how to recreate it.
  */
 export async function missingVolumes(
-  { nodes, args }: Wanted,
+  { nodes }: Wanted,
   existingCluster: ExistingCluster,
+  consents: BlockVolumeConsents,
 ): Promise<MissingVolume[]> {
   const keys = nodes.flatMap(node => Object.keys(node.volumes ?? {}).map(key => ({ node, key })));
   const missing = (
     await Promise.all(keys.map(({ node, key }) => missingVolume(node, key, existingCluster)))
   ).flat();
   const deletedWithoutReplacement = missing.filter(
-    ({ node, key, isDeleted, names }) =>
-      isDeleted &&
-      node.volumes?.[key]?.snapshot === undefined &&
-      !args.deleteData?.some(entry => names.includes(entry)),
+    ({ node, key, id, isDeleted, names }) =>
+      isDeleted && node.volumes?.[key]?.snapshot === undefined && !consents.cover(names, id),
   );
   if (deletedWithoutReplacement.length > 0)
-    throw new UserError(deletedWithoutReplacement.map(deletedVolumeMessage).join("\n"));
+    throw new UserError(
+      deletedWithoutReplacement
+        .map(volume => deletedVolumeMessage(volume, consents.newEntry(volume.names[0])))
+        .join("\n"),
+    );
   return missing;
 }
 

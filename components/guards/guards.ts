@@ -8,6 +8,7 @@ import { checkSameName } from "../account/checks";
 import { ExistingCluster } from "../account/existing-cluster";
 import { log } from "../common/log";
 import { stackChecks } from "../common/run";
+import { BlockVolumeConsents } from "../last-state/consents";
 import { refuseExclusionsWhileRenaming } from "../last-state/exclusions";
 import { lastCluster } from "../last-state/last-cluster";
 import { lastSwarm } from "../last-state/swarm";
@@ -70,8 +71,9 @@ export async function runPreflightChecks(
   await refuseCombinedEdits(wanted, existingCluster, swarm);
   await refuseToCutEncryptedNetworks(wanted, swarm);
 
-  const missing = await missingVolumes(wanted, existingCluster);
-  const volumes = await checkVolumes(wanted, existingCluster, missing);
+  const consents = new BlockVolumeConsents(wanted.args.deleteData ?? [], swarm.consents);
+  const missing = await missingVolumes(wanted, existingCluster, consents);
+  const volumes = await checkVolumes(wanted, existingCluster, missing, consents);
   await checkNewDroplets(wanted, existingCluster);
   // This waits for the stacks, which may wait for the cluster.
   void noteIdleWorkers(wanted, existingCluster, swarm);

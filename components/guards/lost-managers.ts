@@ -3,6 +3,7 @@ import type { ExistingCluster } from "../account/existing-cluster";
 import { outagesOf } from "../account/outages";
 import { UserError } from "../common/errors";
 import { log } from "../common/log";
+import { nameInEntry } from "../last-state/consents";
 import type { LastSwarm } from "../last-state/swarm";
 import type { Wanted } from "./wanted";
 
@@ -38,7 +39,7 @@ export function checkManagers(
 
   // A recovery does not need the managers whose droplets are deleted, or are listed in `deleteData`.
   const requiredManagers = managers.filter(
-    ({ droplet }) => !isRecovery || (droplet && !args.deleteData?.includes(droplet.name)),
+    ({ droplet }) => !isRecovery || (droplet && !args.deleteData?.map(nameInEntry).includes(droplet.name)),
   );
 
   // While a manager is being replaced, only its newest droplet, which is listed first, counts for the quorum.

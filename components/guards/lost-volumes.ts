@@ -6,6 +6,7 @@ import type { ExistingCluster } from "../account/existing-cluster";
 import { UserError } from "../common/errors";
 import { known } from "../common/run";
 import type { VolumeOutputs } from "../last-state/cluster";
+import { type BlockVolumeConsents, nameInEntry } from "../last-state/consents";
 import { exportedResources, requireExport, unreadableStateError } from "../last-state/read";
 import { withoutSuffix } from "../nodes/generated-names";
 import type { MissingVolume } from "../nodes/missing-volumes";
@@ -36,6 +37,7 @@ export async function checkVolumes(
   wanted: Wanted,
   existingCluster: ExistingCluster,
   missing: readonly MissingVolume[],
+  consents: BlockVolumeConsents,
 ): Promise<CheckedVolumes> {
   const { cluster, last } = existingCluster;
   const { deleteData = [] } = wanted.args;
@@ -44,23 +46,30 @@ export async function checkVolumes(
 
   const allVolumes = [...last.volumes].map(async ([name, volume]) => {
     const names = namesInDeleteData(cluster, name, volume);
-    const consents = deleteData.filter(entry => names.includes(entry));
-    if (!isCreatedByCluster(volume) && !keptNames.has(name) && consents.length === 0)
+    const id = volume.id ?? "";
+    const isGivenUp = consents.cover(names, id);
+    if (!isCreatedByCluster(volume) && !keptNames.has(name) && !isGivenUp)
       await requireExport(`whether it would delete the block volume ${names[0]}`);
-    return (await mayBeDeleted(volume)) ? { name, id: volume.id ?? "", short: names[0], consents } : [];
+    return (await mayBeDeleted(volume)) ? { name, id, names, isGivenUp } : [];
   });
   const managedVolumes = (await Promise.all(allVolumes)).flat();
 
   // Each volume that Pulumi could delete needs one of three proofs: it is kept, it is released, or the user has consented.
   const dropped = managedVolumes.filter(({ name }) => !keptNames.has(name));
-  const lost = dropped.filter(({ id, consents }) => !existingIds.includes(id) && consents.length === 0);
+  const lost = dropped.filter(({ id, isGivenUp }) => !existingIds.includes(id) && !isGivenUp);
   // In a preview, the ID in `existing` may still be unknown. It could refer to a volume that seems to be lost, so the
   // preview does not fail. The real update repeats the check with the known ID.
   const hasUnknownIds = pulumi.runtime.isDryRun() && existingIds.includes(undefined);
-  if (lost.length > 0 && !hasUnknownIds) throwVolumeLossError(lost.map(({ short }) => short));
+  if (lost.length > 0 && !hasUnknownIds)
+    throwVolumeLossError(
+      lost.map(({ names }) => names[0]),
+      consents,
+    );
 
   return {
-    unmatched: deleteData.filter(name => !managedVolumes.some(({ consents }) => consents.includes(name))),
+    unmatched: deleteData
+      .map(nameInEntry)
+      .filter(name => !managedVolumes.some(({ names }) => names.includes(name))),
     released: dropped.filter(({ id }) => existingIds.includes(id)).map(({ name, id }) => ({ name, id })),
   };
 }
@@ -193,13 +202,17 @@ function refuseIfAttachedElsewhere(
 }
 
 /** Throws the error for an edit that would delete these block volumes. */
-function throwVolumeLossError(names: readonly string[]): never {
+function throwVolumeLossError(names: readonly string[], consents: BlockVolumeConsents): never {
+  const entries = names.map(name => `"${consents.newEntry(name)}"`).join(", ");
+  const hasEarlierEntry = names.some(name => consents.newEntry(name) !== name);
+  const reason = hasEarlierEntry ? " (an earlier entry with the same name does not cover this data)" : "";
+
   throw new UserError(
     [
       `this edit would delete ${names.length === 1 ? "a block volume with its" : "block volumes with their"} data, so nothing is deleted: ${names.join(", ")}`,
       "  - If you renamed a pool or a volume, or have reverted a rename, set `formerName` to keep the data. Each name above contains the former name, in the form POOL-NUMBER-VOLUME.",
       "  - If you lowered `count`, list the number of the node to remove in `skip`, or revert the edit.",
-      `  - If the data may be deleted, allow that with: \`deleteData: [${names.map(name => `"${name}"`).join(", ")}]\``,
+      `  - If the data may be deleted, allow that with: \`deleteData: [${entries}]\`${reason}`,
     ].join("\n"),
   );
 }

@@ -8,6 +8,7 @@
 
 /** The names, without the prefix of the swarm's name. The name of a node's Command also begins with the node's name. */
 export const COMMAND_NAMES = {
+  consents: "record-consents",
   placement: "record-placement",
   protection: "record-protection",
   tokens: "read-tokens",

@@ -2,6 +2,7 @@
 import { COMMAND_NAMES, legacyNameOf } from "./command-names";
 import { type CommandOutputs, type LastLogin, valuesIn } from "./commands";
 import { lastStateOf } from "./components";
+import type { SavedConsent, SavedConsents } from "./consents";
 import { formerRotationsAmong, isUnguarded, joinTriggersOf } from "./legacy";
 import { pendingCommands } from "./read";
 import { type LastResource, LastState } from "./state";
@@ -106,6 +107,17 @@ export class LastSwarm {
   /** Returns the settings that the last update recorded in the triggers of the local Command `<name>-settings`. */
   public savedSettings(name: string): readonly unknown[] | undefined {
     return this.localCommands.get(`${this.namePrefix}-${name}-settings`)?.triggers;
+  }
+
+  /** The entries of `deleteData` that earlier updates have had. */
+  public get consents(): SavedConsents {
+    const { stdin = "[]" } = this.localCommands.get(`${this.namePrefix}-${COMMAND_NAMES.consents}`) ?? {};
+    // LEGACY: versions up to 0.13.0 have the entries only in these triggers, after the generation. Such entries are spent.
+    const [, ...triggers] = this.triggersOf(COMMAND_NAMES.protection) ?? [];
+    return new Map([
+      ...triggers.map((entry): [string, SavedConsent] => [entry, { volumeIds: [] }]),
+      ...(JSON.parse(stdin) as [string, SavedConsent][]),
+    ]);
   }
 
   /** Returns the stdin of the last Command that reconciled a pool. */

@@ -17,14 +17,17 @@ export interface MissingVolume {
   readonly isDeleted: boolean;
 }
 
-/** Returns the error message for a deleted volume, which lists the ways to replace the volume. */
-export function deletedVolumeMessage({ node, key, names: [name] }: MissingVolume): string {
+/**
+ * Returns the error message for a deleted volume, which lists the ways to replace the volume.
+ * @param entry - The entry of `deleteData` that gives the volume up.
+ */
+export function deletedVolumeMessage({ node, key, names: [name] }: MissingVolume, entry: string): string {
   const path = `workers.${node.pool}.volumes.${key}`;
   const ways =
     node.volumes?.[key]?.existing === undefined
       ? [
           `  - Restore a snapshot: set \`${path}.snapshot\` to the snapshot's ID.`,
-          `  - Start with an empty volume: add "${name}" to \`deleteData\`, and remove the name afterwards.`,
+          `  - Start with an empty volume: add "${entry}" to \`deleteData\`.`,
         ]
       : [`  - Set \`${path}.existing\` to the id of another volume.`, "  - Remove the volume from the pool."];
 

@@ -51,6 +51,8 @@ export const SWARM = {
     } satisfies Keys<RestoreOptions>),
   } satisfies Keys<BackupOptions>),
   timeouts: keys(all(plain(number), "ssh", "boot", "join", "drain") satisfies Keys<Timeouts>),
-  deleteData: plain(list(plain({ ...string, normalize: written => written.replace(/(?<=.)\/+$/, "") }))),
+  deleteData: plain(
+    list(plain({ ...string, normalize: written => written.replace(/(?<=.)\/+(?=(@\d+)?$)/, "") })),
+  ),
   dockerApi: keys({ renewal: plain(number) }),
 } satisfies Keys<SwarmArgs>;

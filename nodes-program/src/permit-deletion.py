@@ -1,17 +1,21 @@
-"""Stores `deleteData`, the list of data that may be deleted, and `deletionProtection` in labels of the swarm.
+"""Stores what the entries of `deleteData` cover, and `deletionProtection`, in labels of the swarm.
 Runs before any node leaves, and before any stack is removed.
 
 In: cluster: the swarm's ID. names: deleteData. is_protected: deletionProtection.
+    spent: the entries of deleteData that cover nothing. See model/consent.py.
     unrecorded: as for record-data.py, the droplets with block volumes, which are deleted before that script
     runs. drain_seconds: as for leave.py.
 """
 
-import json
 from collections.abc import Sequence
 
+from client.inspect import inspect_swarm
+from data.consents import give_consents
 from data.former import guard_earlier_versions
+from data.inventory import Inventory
 from drain.departure import remove_nodes_of
-from model.labels import DELETE_LABEL, PROTECTED_LABEL
+from model.consent import Consents
+from model.labels import PROTECTED_LABEL
 from shared.earlier_runs import replace_earlier_runs
 from shared.progress import run_step
 from shared.settings import label_swarm
@@ -23,6 +27,7 @@ def main(
     cluster: str,
     names: list[str],
     is_protected: bool,
+    spent: Sequence[str] = (),
     unrecorded: Sequence[str] = (),
     drain_seconds: int = 0,
 ) -> None:
@@ -35,13 +40,14 @@ def main(
     """
     replace_earlier_runs(node, "permit-deletion")
     require_manager_of(node, cluster)
-    label_swarm(
-        node,
-        {
-            DELETE_LABEL: json.dumps(names) if names else None,
-            PROTECTED_LABEL: "true" if is_protected else None,
-        },
-    )
+
+    consents = Consents()
+    if names:
+        inventory = Inventory(node, inspect_swarm(node))
+        consents = give_consents(inventory, names, spent)
+        inventory.save()
+    label_swarm(node, {**consents.labels, PROTECTED_LABEL: "true" if is_protected else None})
+
     guard_earlier_versions()
     remove_nodes_of(node, unrecorded, drain_seconds, leaves_first=True)
 

@@ -21,6 +21,7 @@ from collections.abc import Mapping, Sequence
 from functools import partial
 
 from client.inspect import inspect_swarm
+from data.consents import cover_reported_copies
 from data.former import (
     guard_earlier_versions,
     record_former_members,
@@ -100,7 +101,10 @@ def main(
     inventory = Inventory(node, inspect_swarm(node))
 
     remove_lost_nodes(inventory, [node_id for node_id in gone if node_id not in members])
-    losses = apply_reports(inventory, members, {disk["id"]: parse_report(disk) for disk in disks}, asked)
+    reports = {disk["id"]: parse_report(disk) for disk in disks}
+    before_reports = inventory.swarm
+    losses = apply_reports(inventory, members, reports, asked)
+    cover_reported_copies(inventory, before_reports, reports)
     pin_services(inventory.label_service_data())
     # This must follow the records of the hosts that have joined again, which protect their data from now on.
     record_former_members(node, former, members, [swarm_node.id for swarm_node in inventory.swarm.nodes])

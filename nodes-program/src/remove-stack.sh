@@ -48,9 +48,15 @@ list_volumes() {
   done
 }
 remove_jobs() { list service ls --filter label=digitalocean-swarm.removal | xargs -r docker service rm; }
+# new_entry VOLUME CONSENTS: prints an entry for `deleteData` that the swarm does not know yet. See model/consent.py.
+new_entry() {
+  local entry=$1 number=1
+  while [[ $2 == *"\"entry\": \"$entry\""* ]]; do entry=$1@$((++number)); done
+  echo "$entry"
+}
 # The settings come from the swarm (see permit-deletion.py), because this script's arguments are those of an earlier `up`.
 refuse_protected_volumes() {
-  local is_protected all own permitted volumes volume refused=
+  local is_protected all own permitted consents volumes volume refused="" entries=""
   is_protected=$(swarm_label digitalocean-swarm.data.protected)
   [[ $is_protected == true ]] || return 0
   all=$(list service ls | sort)
@@ -66,12 +72,15 @@ refuse_protected_volumes() {
   remove_jobs
 
   permitted=$(swarm_label digitalocean-swarm.data.delete)
+  consents=$(swarm_label digitalocean-swarm.data.consents)
   for volume in $volumes; do
-    [[ $permitted == *"\"$volume\""* ]] || refused+="${refused:+, }\"$volume\""
+    [[ $permitted != *"\"$volume\""* ]] || continue
+    refused+="${refused:+, }\"$volume\""
+    entries+="${entries:+, }\"$(new_entry "$volume" "$consents")\""
   done
   [[ ! $refused ]] || fail "\`removeVolumes\` would delete $refused, but the cluster has \`deletionProtection\`, so the stack was not removed.
   - To keep the data, put the stack back without \`removeVolumes\`, and run \`pulumi up\`. You can then remove it.
-  - To delete the data, add $refused to the cluster's \`deleteData\` for one \`pulumi up\`"
+  - To delete the data, add $entries to the cluster's \`deleteData\`"
   # The check takes none of the removal's time.
   SECONDS=0
 }

@@ -1,5 +1,6 @@
 import { utimesSync } from "node:fs";
 
+import { permit } from "./helpers/data-host";
 import { NO_LEADER, type NodeState, refuse } from "./helpers/engine-objects";
 import { FakeHost } from "./helpers/fake-host";
 import type { Fate } from "./helpers/fake-services";
@@ -196,7 +197,9 @@ describe("a node that leaves", () => {
         .manager("the-cluster", control || "control-node")
         .node("gone", { ...MANAGER, labels });
       expect(await host.run("leave", VARIABLES)).toMatchObject(UNCHECKED);
-      host.engine.swarm.Spec.Labels = { "digitalocean-swarm.data.delete": '["web-0"]' };
+      await permit(host, ["web-0"]);
+      await host.run("leave", VARIABLES);
+      host.engine.changes.length = 0;
       expect(await host.run("leave", VARIABLES)).toEqual({
         code: 0,
         stdout: "",

@@ -121,9 +121,9 @@ test("deleteData is written to the swarm, and the leave.py of an earlier version
   await host.bash(["-c", `rm ${PLACE} && cp -r ${SCRIPTS} ${PLACE}`]);
   host
     .write("swarm-steps/0000001/leave.py", "old")
-    .write("swarm-steps/0000001/data/former.py", "")
+    .write("swarm-steps/0000001/drain/departure.py", "")
     .write("swarm-steps/0000002/leave.py", "new")
-    .write("swarm-steps/0000002/drain/departure.py", "");
+    .write("swarm-steps/0000002/model/consent.py", "");
   for (const NAMES of [["shop_rows"], []]) {
     const input = { CLUSTER: "the-cluster", NAMES, IS_PROTECTED: NAMES.length > 0 };
     expect(await host.run("permit-deletion", input)).toMatchObject({ code: 0 });

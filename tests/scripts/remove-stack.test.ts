@@ -106,6 +106,13 @@ test.each<[string, string, Record<string, string>, string[], RegExp]>([
     /error: .* delete "shop_rows", but/,
   ],
   [
+    "an entry that does not cover a volume must be given again",
+    "remove",
+    { ...PROTECTED, consents: '[{"entry": "shop_rows"}, {"entry": "shop_rows@2"}]' },
+    ["job"],
+    /error: [^]*add "shop_rows@3", "shop_rows2" to the cluster's/,
+  ],
+  [
     "deleteData outranks protection",
     "remove",
     { ...PROTECTED, listed: "shop_a\n:end", delete: '["x", "shop_a"]' },

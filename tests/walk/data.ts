@@ -48,7 +48,7 @@ export class Data {
         if (!(error instanceof RunFailed) || refusals === MOST_REFUSALS) throw error;
         const [holder, unseen] = [REFUSED, UNSEEN].map(pattern => pattern.exec(error.log)?.[1]);
         if (unseen) {
-          this.deleteData.push(unseen);
+          this.deleteData.push(/add (\S+) to the cluster's deleteData/.exec(error.log)?.[1] ?? unseen);
           this.lost(unseen);
           say(`     ${unseen} is given up`);
           continue;

@@ -145,6 +145,7 @@ export interface Inputs {
     readonly CLUSTER: string;
     readonly NAMES: readonly string[];
     readonly IS_PROTECTED: boolean;
+    readonly SPENT?: readonly string[];
     readonly UNRECORDED?: readonly string[];
     readonly DRAIN_SECONDS?: number;
   };

@@ -5,6 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ExistingCluster } from "../../account/existing-cluster";
 import { log } from "../../common/log";
 import { COMMAND_NAMES } from "../../last-state/command-names";
+import { nameInEntry } from "../../last-state/consents";
 import { lastMounts } from "../../last-state/stacks";
 import type { LastLeave } from "../../last-state/swarm";
 import type { SwarmNode } from "../../nodes/node";
@@ -12,10 +13,12 @@ import type { SwarmContext } from "../commands/context";
 import { relayWarnings, resultIn, stdoutOf } from "../commands/result";
 import { BOUNDS, type DiskReport, input, type Inputs } from "../commands/script";
 import { digest } from "../updates/software";
+import { saveConsents } from "./consents";
 import type { Member } from "./join";
 import { leaveSeconds } from "./leave";
 import { freshTrigger, requireCheck, unrecordedDeletedFirst, unrecordedDeletedLast } from "./unrecorded";
 
+const SPENT_TRIGGER = "spent: ";
 const UNRECORDED_TRIGGER = "unrecorded: ";
 
 /**
@@ -32,12 +35,14 @@ export function permitDeletion(
   const IS_PROTECTED = cluster?.isProtected ?? false;
   const { generation, timeouts } = context.settings;
 
+  const consents = saveConsents(context);
   const unrecorded = unrecordedDeletedFirst(context);
-  const triggers = Promise.all([unrecorded, context.last]).then(([names, last]) => {
+  const triggers = Promise.all([unrecorded, context.last, consents.spent]).then(([names, last, spent]) => {
     const lastTriggers = last.triggersOf(COMMAND_NAMES.protection) ?? [];
     return [
       String(generation),
       ...NAMES,
+      ...spent.map(entry => SPENT_TRIGGER + entry),
       ...(IS_PROTECTED ? ["deletionProtection: true"] : []),
       // This trigger keeps its value once the droplets are deleted, so that the next update has nothing to do.
       ...(names.length > 0
@@ -52,18 +57,19 @@ export function permitDeletion(
       script: "permit-deletion",
       about: "swarm",
       on: context.firstManager,
-      stdin: pulumi.all([clusterId, unrecorded]).apply(([CLUSTER, UNRECORDED]) =>
+      stdin: pulumi.all([clusterId, unrecorded, consents.spent]).apply(([CLUSTER, UNRECORDED, SPENT]) =>
         input({
           CLUSTER,
           NAMES,
           IS_PROTECTED,
+          ...(SPENT.length > 0 && { SPENT }),
           ...(UNRECORDED.length > 0 && { UNRECORDED, DRAIN_SECONDS: timeouts.drain }),
         } satisfies Inputs["permit-deletion"]),
       ),
       seconds: leaveSeconds(timeouts),
       triggers,
     },
-    { dependsOn: after },
+    { dependsOn: [...after, ...consents.commands] },
   );
   cluster?.onPermitted(pulumi.all([command.urn, requireCheck(unrecorded, command, triggers)]));
   return command;
@@ -151,7 +157,7 @@ export function saveDataLabels(
       about: "swarm",
       on: context.firstManager,
       stdin: pulumi
-        .all([values, cluster?.unmatched ?? [...deleteData]])
+        .all([values, cluster?.unmatched ?? deleteData.map(nameInEntry)])
         .apply(async ([parameters, names]) => {
           const validNames = [
             ...Object.values(parameters.FORMER),

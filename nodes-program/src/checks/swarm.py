@@ -124,7 +124,7 @@ def lost_data(swarm: Swarm) -> Iterator[Violation]:
 
 def temporary_volume_states(swarm: Swarm) -> Iterator[Violation]:
     """Reports two states of a volume that should be temporary: its services are stopped while it is copied,
-    or it is listed in `deleteData` while a service writes to it."""
+    or `deleteData` covers it while a service writes to it."""
     for node in swarm.nodes:
         for name, copy in sorted(node.copies.items()):
             if copy.state is CopyState.LOCKED and not copy.is_in_memory:
@@ -136,6 +136,6 @@ def temporary_volume_states(swarm: Swarm) -> Iterator[Violation]:
                 )
                 fix = how_to_unlock(name, node.hostname, is_half_replaced)
                 yield Violation(Rule.DATA, name, f"the services that use {name} are stopped {reason}", fix)
-            elif name in swarm.may_be_deleted and writers_on(swarm, node, name):
+            elif swarm.consents.cover_copy(name, node.hostname) and writers_on(swarm, node, name):
                 what = f"{name} is in use, and `deleteData` lets any deployment delete it"
                 yield Violation(Rule.DATA, name, what, "Remove it from `deleteData`, and run `pulumi up`")

@@ -1,13 +1,13 @@
 """Turns the objects of the Engine API into the values of `model`."""
 
 import calendar
-import json
 import time
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from typing import Optional
 
-from model.labels import DELETE_LABEL, KNOWN_LABEL, TUNNEL_LABEL
+from model.consent import parse_consents
+from model.labels import KNOWN_LABEL, TUNNEL_LABEL
 from model.lease import half_replaced_data
 from model.mounts import is_global
 from model.service import Service, State, Task, UpdateState
@@ -26,7 +26,7 @@ def parse_swarm(
     return Swarm(
         sorted((parse_node(node, KNOWN_LABEL in labels) for node in nodes), key=lambda node: node.created_at),
         parse_services(services, tasks),
-        may_be_deleted=frozenset(json.loads(labels.get(DELETE_LABEL, "[]"))),
+        consents=parse_consents(labels),
         half_replaced=half_replaced_data(labels),
         data_path_port=settings.get("DataPathPort") or Swarm.data_path_port,
         has_tunnel=TUNNEL_LABEL in labels,

@@ -68,10 +68,10 @@ def write_abandoned_lists(inventory: Inventory, lists: Mapping[Node, list[str]])
         result = results[node.id]
         # A node may be unavailable for a long time, so that causes a warning only while data is given up.
         is_unavailable = isinstance(result, NodeUnavailableError) or not node.takes_tasks
-        is_in_delete_data = bool(inventory.swarm.may_be_deleted.intersection(names))
+        is_given_up = any(inventory.swarm.consents.cover_copy(name, node.hostname) for name in names)
         if not isinstance(result, NodeError):
             inventory.label(node, ABANDONED_ON_DISK_LABEL, json_or_none(names))
-        elif not is_unavailable or is_in_delete_data:
+        elif not is_unavailable or is_given_up:
             warnings.append(
                 f"could not update the list of abandoned copies ({', '.join(names) or 'none'}) on"
                 f" {node.title}: {result}. The leader tries again each minute. If you must form a new swarm"

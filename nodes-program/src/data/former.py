@@ -10,13 +10,17 @@ deletion. A refusal in the Pulumi program would also prevent the deployment of t
 
 import json
 from collections.abc import Callable, Collection, Mapping
+from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import Optional
 
-from model.labels import DELETE_LABEL, FORMER_LABEL
+from data.inventory import update_consents
+from model.consent import Consent, parse_consents
+from model.labels import FORMER_LABEL
 from shared.progress import fail, retry
 from shared.settings import update_swarm
-from shared.swarm import labels_of, look_at_swarm, with_labels
+from shared.swarm import find_node, labels_of, look_at_swarm, with_labels
 from shared.words import to_file
 
 # The entry of a former member whose removal loses no data. The entry of any other is its droplet's name.
@@ -103,8 +107,11 @@ def refuse_unchecked(node: str, node_id: str, is_listed: bool = False) -> None:
     """Fails if a former member's droplet may have data, unless `deleteData` allows its deletion."""
     labels = labels_of(retry(node, look_at_swarm)["Spec"])
     droplet = droplet_that_may_have_data(labels, node, node_id, is_listed)
-    allowed_droplets = json.loads(labels.get(DELETE_LABEL, "[]"))
-    if droplet is None or droplet in allowed_droplets:
+    if droplet is None:
+        return
+
+    consents = parse_consents(labels)
+    if any(gives_up_former_member(node, node_id, consent) for consent in consents.valid_for(droplet)):
         return
 
     fail(
@@ -116,9 +123,24 @@ def refuse_unchecked(node: str, node_id: str, is_listed: bool = False) -> None:
         f"      digitalocean-swarm volumes export --stop --from {droplet} NAME {to_file('data.tar')} &&\n"
         "      digitalocean-swarm volumes import NAME <data.tar\n"
         f"    This lists the droplet's volumes: digitalocean-swarm ssh {droplet} docker volume ls\n"
-        f"  - When you need nothing more from the droplet, add {droplet} to the cluster's deleteData, and run"
+        f"  - When you need nothing more from the droplet, {consents.advice(droplet)}, and run"
         " `pulumi up` again",
     )
+
+
+def gives_up_former_member(node: str, node_id: str, consent: Consent) -> bool:
+    """Returns whether an entry with the name of a former member, or of its droplet, covers all its data."""
+    if consent.former_id:
+        return consent.former_id == node_id
+    # The entry was given for the files of a working member, which may have got volumes since.
+    if consent.node_id and not find_node(node, consent.node_id):
+        return False
+
+    # The member's replacement gets the same node name, so the entry must remember which node it has covered.
+    if consent.name == node:
+        remember = partial(replace, former_id=node_id)
+        update_consents(node, [lambda consents: consents.changed([consent.entry], remember)])
+    return True
 
 
 def guard_earlier_versions() -> None:
@@ -126,10 +148,10 @@ def guard_earlier_versions() -> None:
     data, with links to the current version. Pulumi may still run an older version, because it removes a node
     with the command line that an earlier `up` stored."""
     here = Path.cwd()
-    # Each version's folder is named with seven hexadecimal digits. departure.py has the newest checks.
+    # Each version's folder is named with seven hexadecimal digits. consent.py has the newest checks.
     for folder in here.parent.glob("[0-9a-f]" * 7):
         script = folder / "leave.py"
-        if folder == here or (folder / "drain" / "departure.py").exists():
+        if folder == here or (folder / "model" / "consent.py").exists():
             continue
         # Delete a scripts.tar that was never unpacked, because unpacking it later would overwrite the link.
         (folder / "scripts.tar").unlink(missing_ok=True)

@@ -1,17 +1,23 @@
-"""Maintains the node labels that record which nodes have which data."""
+"""Maintains the node labels that record which nodes have which data, and tells the entries of `deleteData`
+of each new copy."""
 
+import re
 from collections import defaultdict
-from collections.abc import Mapping
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 from typing import Optional
 
 from client.inspect import inspect_swarm
 from client.update import Change, update_service
+from model.consent import Consent, Consents, parse_consents
 from model.copy import ORIGINAL_ID, Copy, data_labels_for
 from model.service import Service
 from model.swarm import Node, Swarm
 from model.volume import Volume
-from shared.swarm import change_node, with_labels
+from model.volume_templates import is_template, pattern_of
+from shared.progress import retry
+from shared.settings import update_swarm
+from shared.swarm import change_node, labels_of, look_at_swarm, with_labels
 
 
 class Inventory:
@@ -22,6 +28,7 @@ class Inventory:
         self.who = who
         self.swarm = swarm
         self.unsaved: dict[str, dict[str, Optional[str]]] = defaultdict(dict)
+        self.unsaved_consents: list[Callable[[Consents], Consents]] = []
 
     def current(self, node: Node) -> Node:
         return self.swarm.node(node.id) or node
@@ -65,9 +72,37 @@ class Inventory:
 
     def set_copies(self, node: Node, copies: Mapping[str, Optional[Copy]]) -> "Inventory":
         """Sets a node's data labels in memory. None removes a label."""
+        # A host that has joined again takes its copies over from its old node entry.
+        same_host = [other for other in self.swarm.nodes if other.hostname == node.hostname]
+        for name, copy in copies.items():
+            if copy and copy.id and all(other.copy_id(name) != copy.id for other in same_host):
+                self.note_new_copy(node, name, copy.id)
+
         for key, value in data_labels_for(copies).items():
             self.label(node, key, value)
         return self
+
+    def note_new_copy(self, node: Node, name: str, copy_id: str) -> None:
+        """Keeps the present entries of `deleteData` from covering a node's copy of a volume or path."""
+        self.change_consents(
+            self.entries_for(node, name), lambda consent: consent.with_later_copy(node.hostname, copy_id)
+        )
+
+    def entries_for(self, node: Node, name: str) -> list[str]:
+        """Returns the entries of `deleteData` that name a volume or path, or one of a template's volumes."""
+        return [
+            consent.entry
+            for consent in self.swarm.consents.listed
+            if not consent.is_spent
+            if consent.name == name
+            or (is_template(name) and re.match(pattern_of(name, node, None), consent.name))
+        ]
+
+    def change_consents(self, entries: Collection[str], change: Callable[[Consent], Consent]) -> None:
+        """Changes what these entries of `deleteData` cover, in memory."""
+        if entries:
+            self.swarm = replace(self.swarm, consents=self.swarm.consents.changed(entries, change))
+            self.unsaved_consents.append(lambda consents: consents.changed(entries, change))
 
     def label(self, node: Node, key: str, value: Optional[str]) -> None:
         """Sets a node's label in memory, or removes the label if `value` is None. `save` sends the change to
@@ -80,7 +115,12 @@ class Inventory:
             self.unsaved[node.id][key] = value
 
     def save(self) -> "Inventory":
-        """Writes the changed node labels to the swarm."""
+        """Writes the changed consents and node labels to the swarm."""
+        # The consents go first, so that an interruption leaves no new copy covered.
+        if self.unsaved_consents:
+            update_consents(self.who, self.unsaved_consents)
+            self.unsaved_consents.clear()
+
         for node_id, changes in self.unsaved.items():
             change_node(self.who, node_id, lambda spec: with_labels(spec, changes))
         self.unsaved.clear()
@@ -95,6 +135,20 @@ class Inventory:
         if change(service.spec) != service.spec:
             changed = replace(service, spec=update_service(self.who, service.id, change))
             self.swarm = replace(self.swarm, services={**self.swarm.services, service.name: changed})
+
+
+def update_consents(who: str, changes: Collection[Callable[[Consents], Consents]]) -> None:
+    """Applies changes to the consents that the swarm stores, which another script may change meanwhile."""
+
+    def attempt() -> None:
+        swarm = look_at_swarm()
+        before = consents = parse_consents(labels_of(swarm["Spec"]))
+        for change in changes:
+            consents = change(consents)
+        if consents != before:
+            update_swarm(swarm, with_labels(swarm["Spec"], consents.labels))
+
+    retry(who, attempt)
 
 
 def take_inventory(who: str, stack: str = "") -> Inventory:

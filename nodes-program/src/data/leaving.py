@@ -9,6 +9,7 @@ import re
 import shlex
 from dataclasses import replace
 
+from model.consent import SWARM_SETTING
 from model.copy import CopyState
 from model.mounts import DISPOSABLE_LABEL
 from model.records import global_writers_on, protected_data, writers_on
@@ -35,14 +36,13 @@ def data_in_the_way(swarm: Swarm, node: Node, leaves_first: bool = False) -> str
             " lost, run `pulumi up --refresh`."
         )
 
-    quoted = shlex.quote(names[0])
     caveat = " Deploy that label first, without the edit that removes this node." if leaves_first else ""
     keep = f"  - {first_advice(swarm, node, names[0])}"
     cache = f"  - If it is a cache, give the volume or its service the label {DISPOSABLE_LABEL}=true.{caveat}"
     lines += [
         # A global service's volume is most often a cache, and `deleteData` gives up all nodes' copies.
         *((cache, keep) if global_writers_on(swarm, node, names[0]) else (keep, cache)),
-        f"  - Allow its deletion: add {quoted} to the cluster's deleteData",
+        f"  - Allow its deletion: {swarm.consents.advice(names[0])}",
     ]
     return "\n".join(lines)
 
@@ -68,7 +68,7 @@ def data_on_own_host(swarm: Swarm, node: Node, keeps_disk: bool) -> str:
         lines.append("  - Remove its service, in an update that still lists this host.")
     lines += [
         f"  - If it is a cache, give the volume or its service the label {DISPOSABLE_LABEL}=true.",
-        f"  - Let the swarm go on without it: add {shlex.quote(names[0])} to the `deleteData` of the Swarm",
+        f"  - Let the swarm go on without it: {swarm.consents.advice(names[0], SWARM_SETTING)}",
     ]
     return "\n".join(lines)
 
@@ -90,18 +90,18 @@ def first_advice(swarm: Swarm, node: Node, name: str) -> str:
     if node.has(name, CopyState.ABANDONED):
         return f"Remove the abandoned copy: digitalocean-swarm volumes remove {quoted} --from {node.hostname}"
     if global_writers_on(swarm, node, name):
-        return f"A global service's data cannot be moved. {how_to_save(node, name)}"
+        return f"A global service's data cannot be moved. {how_to_save(swarm, node, name)}"
 
     source = f" --from {node.hostname}" if len(swarm.nodes_with(name)) > 1 else ""
     target = next((successor.hostname for successor in successors(swarm, node)), "NODE")
     return f"Move it: digitalocean-swarm volumes move {quoted} {target}{source}"
 
 
-def how_to_save(node: Node, name: str) -> str:
+def how_to_save(swarm: Swarm, node: Node, name: str) -> str:
     """Returns the advice for data that cannot leave its node."""
     archive = to_file(file_name(f"{node.hostname}/{name}") + ".tar")
     return (
-        "Save it, and then list it in the cluster's deleteData: digitalocean-swarm volumes export --stop"
+        f"Save it, and then {swarm.consents.advice(name)}: digitalocean-swarm volumes export --stop"
         f" {shlex.quote(name)} --from {node.hostname} {archive}"
     )
 

@@ -121,13 +121,14 @@ def services_with_data(swarm: Swarm, node_ids: Optional[set[str]]) -> list[Servi
 
 def start_anew(inventory: Inventory) -> Inventory:
     """Gives services a new, empty volume in place of a volume that was lost with its node, once the inventory
-    is saved. Applies only to volumes listed in `deleteData`, and to tmpfs volumes."""
+    is saved. Applies only to losses that `deleteData` covers, and to tmpfs volumes."""
     swarm = inventory.swarm
     # Record the deletion of data that no node has any more, so that its backups are not taken for lost data.
-    record_deletions(inventory.who, [name for name in swarm.may_be_deleted if not swarm.nodes_with(name)])
+    given_up = swarm.consents.without_later_copies
+    record_deletions(inventory.who, [name for name in given_up if not swarm.nodes_with(name)])
     for (name, copy), waiting in missing_data(inventory.swarm).items():
         swarm = inventory.swarm
-        if not copy.is_in_memory and name not in swarm.may_be_deleted:
+        if not copy.is_in_memory and not swarm.consents.cover_loss(name, copy.id):
             continue
         # Give another node the copy ID that the waiting services' constraints require. Docker
         # creates the empty volume when they start there.

@@ -35,6 +35,7 @@ from deploy.plan.versions import tags_to_look_up
 from model.service import Service
 from model.spec import ServiceSpec
 from model.swarm import Swarm
+from model.volume import not_given_up
 from nodes.listening import observe_and_save_listening, open_ports_of
 from release.history import read_releases
 
@@ -179,7 +180,7 @@ def reserve(who: str, stack: str, inventory: Inventory, swarm: Swarm, plan: Plan
     new = plan.new_data | {label.name for label in plan.data_labels if label.is_new and label.copy_id}
     record_new_data(who, stack, new)
     record_use(who, {name for spec in specs for name in spec.data})
-    record_deletions(who, new & swarm.may_be_deleted)
+    record_deletions(who, new - not_given_up(swarm, new))
     save_data_labels(inventory, plan.data_labels)
 
 

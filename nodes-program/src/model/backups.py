@@ -125,4 +125,5 @@ def fix_for_missing_data(swarm: Swarm, name: str) -> str:
             f"If a copy on {titles(nodes)} is the correct data, select it by its node:"
             f" `digitalocean-swarm volumes move {shlex.quote(name)} NODE`"
         )
-    return f"{how_to_restore(swarm, name)}, or add {name} to `deleteData` to start without the data"
+    consent = swarm.consents.advice(name, "`deleteData`")
+    return f"{how_to_restore(swarm, name)}, or {consent} to start without the data"

@@ -33,7 +33,9 @@ ABANDONED_LABEL = f"{PREFIX}abandoned"
 ABANDONED_ON_DISK_LABEL = f"{PREFIX}abandoned-on-disk"
 # Swarm label: set once PERSISTENT_LABEL is up to date on all nodes.
 KNOWN_LABEL = f"{PREFIX}known"
-# Swarm label: the cluster's `deleteData` argument, as JSON.
+# Swarm label: what each entry of the cluster's `deleteData` covers, as JSON. See model/consent.py.
+CONSENTS_LABEL = f"{PREFIX}consents"
+# Swarm label: the names in `deleteData` of which every copy is covered, as JSON. remove-stack.sh reads it.
 DELETE_LABEL = f"{PREFIX}delete"
 # Swarm label: "true" while the cluster has `deletionProtection`. remove-stack.sh reads it.
 PROTECTED_LABEL = f"{PREFIX}protected"

@@ -51,8 +51,8 @@ def at_stake(swarm: Swarm, node: Node) -> list[str]:
 
 
 def protected_data(swarm: Swarm, node: Node) -> list[str]:
-    """Returns the data that would be lost with a node, and that `deleteData` does not list."""
-    return [name for name in at_stake(swarm, node) if name not in swarm.may_be_deleted]
+    """Returns the data that would be lost with a node, and that `deleteData` does not cover."""
+    return [name for name in at_stake(swarm, node) if not swarm.consents.cover_copy(name, node.hostname)]
 
 
 def writers_on(swarm: Swarm, node: Node, name: str) -> list[str]:

@@ -8,6 +8,7 @@ from enum import Enum
 from functools import cached_property
 from typing import Literal, Optional
 
+from model.consent import Consents
 from model.constraints import matches
 from model.copy import Copy, CopyState, parse_copies
 from model.labels import ALL_VOLUMES, PERSISTENT_LABEL, RETIRING_LABEL
@@ -147,7 +148,7 @@ class Swarm:
     # in the swarm are absent.
     external_contents: Mapping[ContentKind, Mapping[str, str]] = field(default_factory=dict)
     # The cluster's `deleteData`.
-    may_be_deleted: frozenset[str] = frozenset()
+    consents: Consents = field(default_factory=Consents)
     # The volumes and paths whose services stay stopped, because a restore has replaced only some of them.
     half_replaced: frozenset[str] = frozenset()
     # The ports that the nodes themselves use, each with its purpose: `{"22/tcp": "SSH"}`.

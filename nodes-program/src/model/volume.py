@@ -1,6 +1,6 @@
 """Answers questions about all copies of one volume or host path."""
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from typing import Optional
@@ -53,6 +53,21 @@ class Volume:
         """The ID of the missing copy, if all waiting services require the same copy."""
         return min(self.missing_ids) if len(self.missing_ids) == 1 else None
 
+    @property
+    def is_given_up(self) -> bool:
+        """Whether `deleteData` covers the copies that services use or wait for, or else the current copies.
+        Without any of those, the question is whether the services may start empty."""
+        consents = self.swarm.consents
+        nodes = self.swarm.nodes_written(self.name) or ([] if self.missing_ids else self.current_nodes)
+        if not nodes and not self.missing_ids:
+            return self.name in consents.without_later_copies
+        return self.is_loss_given_up and all(consents.cover_copy(self.name, node.hostname) for node in nodes)
+
+    @property
+    def is_loss_given_up(self) -> bool:
+        """Whether `deleteData` covers each missing copy that a service waits for."""
+        return all(self.swarm.consents.cover_loss(self.name, copy_id) for copy_id in self.missing_ids)
+
     def is_in_use_on(self, node: Node) -> bool:
         return node in self.swarm.nodes_written(self.name) or node.copy_id(self.name) in self.required_ids
 
@@ -71,3 +86,8 @@ class Volume:
         current = [node for node in self.current_nodes if node in nodes]
         original = [node for node in current if node.copies[self.name].is_original]
         return [written, original, current, nodes]
+
+
+def not_given_up(swarm: Swarm, names: Iterable[str]) -> frozenset[str]:
+    """Returns those of these volumes and paths that `deleteData` does not cover."""
+    return frozenset(name for name in names if not Volume(swarm, name).is_given_up)

@@ -79,7 +79,7 @@ def describe_copy(swarm: Swarm, node: Node, name: str) -> Json:
         "isPinned": all(spec.is_pinned or spec.mode.is_global for spec in specs),
         "outlivesNode": node.is_persistent(name),
         "holdsNode": name in records.protected_data(swarm, node),
-        "mayBeDeleted": name in swarm.may_be_deleted,
+        "mayBeDeleted": swarm.consents.cover_copy(name, node.hostname),
         **({"patterns": patterns_of(swarm, node, name)} if is_template(name) else {}),
     }
 

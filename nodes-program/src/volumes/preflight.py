@@ -127,7 +127,7 @@ def reasons_not_to_move(swarm: Swarm, group: Group) -> Iterator[str]:
         elif services := global_writers_on(swarm, group.node, name):
             yield (
                 f"{subject} belongs to the global service {services[0].name}, which has a separate copy on"
-                f" each node. {how_to_save(group.node, name)}"
+                f" each node. {how_to_save(swarm, group.node, name)}"
             )
         elif is_path(name) and group.node.is_persistent(name):
             yield (

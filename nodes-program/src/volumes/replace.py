@@ -257,8 +257,11 @@ def await_swap(lease: Lease) -> None:
 
 def label_restored_copies(inventory: Inventory, node: Node, names: Sequence[str]) -> None:
     """Adds data labels for the restored paths that the node did not have before, and for restored data
-    whose copy had no ID, so that the services that wait for the data start."""
+    whose copy had no ID, so that the services that wait for the data start. The restored files are not the
+    copy that an entry of `deleteData` has given up."""
     for name in names:
-        if (is_path(name) or name in node.copies) and not node.copy_id(name):
+        if copy_id := node.copy_id(name):
+            inventory.note_new_copy(node, name, copy_id)
+        elif is_path(name) or name in node.copies:
             inventory.label_imported_copy(node, name)
     pin_services(inventory)

@@ -31,10 +31,15 @@ class Hosts(Cluster):
         self.is_interrupted = False
         monkeypatch.setattr("data.abandoned.inspect_swarm", lambda _: self.swarm)
         monkeypatch.setattr("data.inventory.change_node", self.change_node)
+        monkeypatch.setattr("data.inventory.update_consents", self.update_consents)
         monkeypatch.setattr("data.abandoned.call_on_nodes", self.call_on_nodes)
 
     def change_node(self, _who, node_id, changed):
         self.change(node_id, labels=changed({"Labels": self.nodes[node_id].labels})["Labels"])
+
+    def update_consents(self, _who, changes):
+        for change in changes:
+            self.consents = change(self.consents)
 
     def call_on_nodes(self, calls, *_):
         results = {}
@@ -47,8 +52,8 @@ class Hosts(Cluster):
         return results
 
     def start_on(self, source, name, *node_ids):
-        self.may_be_deleted = frozenset({name})
         for node_id in node_ids:
+            self.give_up(name)
             assert not self.deploy(request({"db": service(source, on=node_id)})).refusals
 
     def marks(self, *arguments):
@@ -204,9 +209,9 @@ def test_a_new_swarm_names_and_protects_an_abandoned_copy(source, name):
 @KINDS
 def test_a_service_that_starts_empty_avoids_abandoned_copies(source, name):
     cluster = Cluster()
-    cluster.may_be_deleted = frozenset({name})
     cluster.set_data_label("n0", name, "abandoned")
     cluster.set_data_label("n1", name, "abandoned")
+    cluster.may_be_deleted = frozenset({name})
     cluster.change("n2", is_manager=True)
 
     spread = service(source, replicas=2, deploy={"placement": {"max_replicas_per_node": 1}})

@@ -5,11 +5,13 @@ from itertools import count
 
 from helpers.scheduler import has_room, is_allowed
 
+from data.consents import give_consents
 from data.inventory import Inventory
 from deploy.model.facts import Facts
 from deploy.model.request import Request
 from deploy.plan.operations import Action
 from deploy.plan.planner import plan_deployment
+from model.consent import Consents
 from model.labels import key_of
 from model.service import Service, State, Task
 from model.spec import ServiceSpec
@@ -62,13 +64,33 @@ class Cluster:
         self.networks = {}
         # The nodes that have a host path, unless all have it.
         self.paths = {}
-        self.may_be_deleted = frozenset()
+        self.consents = Consents()
         self.serial = count()
 
     @property
     def swarm(self):
         nodes = list(self.nodes.values())
-        return Swarm(nodes, dict(self.services), dict(self.networks), {}, self.may_be_deleted, now=1e6)
+        return Swarm(nodes, dict(self.services), dict(self.networks), {}, self.consents, now=1e6)
+
+    @property
+    def may_be_deleted(self):
+        """The entries of `deleteData`. Setting them does what permit-deletion.py does."""
+        return frozenset(consent.entry for consent in self.consents.listed)
+
+    @may_be_deleted.setter
+    def may_be_deleted(self, entries):
+        inventory = Inventory("test", self.swarm)
+        consents = give_consents(inventory, sorted(entries))
+        self.save(inventory)
+        self.consents = consents
+
+    def give_up(self, name):
+        """Adds the entry to `deleteData` that covers the present copies of a volume or path."""
+        self.may_be_deleted |= {self.consents.new_entry(name)}
+
+    def save(self, inventory):
+        self.nodes = {node.id: node for node in inventory.swarm.nodes}
+        self.consents = inventory.swarm.consents
 
     def plan(self, asked, **facts):
         plan = plan_deployment(asked, self.swarm, Facts(**facts))
@@ -85,7 +107,7 @@ class Cluster:
         if plan.alias_removals:
             plan = self.plan(asked, **facts)
         for record in plan.data_labels:
-            self.set_data_label(record.node.id, record.name, record.copy_id)
+            self.save(Inventory("test", self.swarm).set_copies(record.node, {record.name: record.copy}))
         self.networks.update({net.name: replace(net, id=net.name) for net in plan.networks_to_create})
         for name in plan.removals:
             del self.services[name]
@@ -128,8 +150,7 @@ class Cluster:
     def take_inventory(self):
         """Gives the nodes the data labels that the services imply, as the scripts do before and after a
         deployment."""
-        nodes = Inventory("test", self.swarm).label_service_data().swarm.nodes
-        self.nodes = {node.id: node for node in nodes}
+        self.save(Inventory("test", self.swarm).label_service_data())
 
     def bodies_on(self, node_id, spec, tasks):
         """Yields the service spec of each task on a node, if the service of `spec` has these tasks."""

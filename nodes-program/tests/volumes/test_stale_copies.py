@@ -30,8 +30,8 @@ def mark(cluster):
 def removed_stack(source="rows", name="shop_rows", size=3):
     """A database has abandoned its copy on n0, and has gone on with a copy on n1. Its stack is removed."""
     cluster = Cluster(size)
-    cluster.may_be_deleted = frozenset({name})
     for node_id in ("n0", "n1"):
+        cluster.give_up(name)
         assert not cluster.deploy(request({"db": service(source, on=node_id)})).refusals
     mark(cluster)
     cluster.may_be_deleted = frozenset()

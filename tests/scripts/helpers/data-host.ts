@@ -26,12 +26,27 @@ export function swarmWith(
   const host = new FakeHost().manager();
   for (const [id, state] of Object.entries({ "web-0": {}, "web-1": {}, ...nodes })) addNode(host, id, state);
   addNode(host, "manager-0", { Role: "manager", Reachability: "reachable" });
+  const hostnames = [...host.engine.nodes.keys()].map(id => `host-${id}`);
   host.engine.swarm.Spec.Labels = {
     [`${DATA}.known`]: "true",
-    [`${DATA}.delete`]: JSON.stringify(deleteData),
+    [`${DATA}.consents`]: JSON.stringify(deleteData.map(entry => ({ entry, hostnames }))),
   };
   return host;
 }
+
+/** Runs permit-deletion.py with these entries of `deleteData`. */
+export async function permit(
+  host: FakeHost,
+  NAMES: readonly string[],
+  SPENT: readonly string[] = [],
+): Promise<void> {
+  const input = { CLUSTER: "the-cluster", NAMES, SPENT, IS_PROTECTED: false };
+  expect(await host.run("permit-deletion", input)).toMatchObject({ code: 0 });
+}
+
+/** Returns the entry that an error advises to add to `deleteData`. */
+export const advisedEntry = (error: string): string =>
+  /add (\S+) to the cluster's deleteData/.exec(error)?.[1] ?? "";
 
 /** Returns the records of all nodes: `web-0 shop_rows=here`. */
 export function records({ engine }: FakeHost): string[] {

@@ -1,6 +1,7 @@
 /** A user who runs `pulumi up`, and does what its errors say, and nothing else. */
 import * as assert from "node:assert/strict";
 
+import { nameInEntry } from "../../../components/last-state/consents";
 import { RunFailed, type UpOptions } from "../../../lab/drivers";
 import { ask } from "../../e2e/clients/account-api";
 import { startCommand } from "../../e2e/clients/commands";
@@ -155,7 +156,7 @@ export class User {
 
   /** Consents to a deletion for the next successful update. The walk's own data is never given up. */
   public giveUp(...names: string[]): void {
-    for (const name of names)
+    for (const name of names.map(nameInEntry))
       assert.ok(
         name !== dataOf(this.world).holder && !name.endsWith("-data"),
         `the only advice is to delete ${name}`,

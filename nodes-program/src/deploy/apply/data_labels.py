@@ -1,10 +1,12 @@
 """Updates the node labels that record which node has which volume, as a deployment proceeds."""
 
 from collections.abc import Collection, Iterable
+from functools import partial
 
 from data.inventory import Inventory
 from data.pins import pin_services
 from deploy.plan.operations import DataLabel
+from model.consent import Consent
 
 
 def pin_running_services(inventory: Inventory, stack: str) -> None:
@@ -27,9 +29,16 @@ def remove_unused_data_labels(
     on that node."""
     pins = {pin for service in inventory.swarm.services.values() for pin in service.spec.pins.items()}
     unused = [
-        DataLabel(label.node, label.name, None)
+        label
         for label in labels
         if label.copy_id and label.is_new
         if (label.node.id, label.name) not in mounted and (label.name, label.copy_id) not in pins
     ]
-    save_data_labels(inventory, unused)
+    for label in unused:
+        inventory.set_copies(label.node, {label.name: None})
+        # The entries of `deleteData` must cover as much as before, for the next attempt.
+        inventory.change_consents(
+            inventory.entries_for(label.node, label.name),
+            partial(Consent.without_later_copy, copy_id=label.copy_id or ""),
+        )
+    inventory.save()

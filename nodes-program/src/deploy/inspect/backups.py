@@ -11,6 +11,7 @@ from deploy.model.request import Request
 from deploy.plan.folders import has_volume
 from deploy.plan.operations import Plan
 from model.swarm import Swarm
+from model.volume import not_given_up
 from model.volume_templates import pattern_of
 
 
@@ -25,8 +26,8 @@ def with_bucket_facts(who: str, request: Request, swarm: Swarm, facts: Facts, pl
         if is_new_service and not has_volume(request, swarm, mount["key"]):
             folder_volumes.add(request.scoped(mount["key"]))
 
-    # Data that is listed in `deleteData` may start empty.
-    new_names = (plan.new_data | folder_volumes) - swarm.may_be_deleted
+    # Data that `deleteData` covers may start empty.
+    new_names = not_given_up(swarm, plan.new_data | folder_volumes)
     if not (new_names and has_volume_backups()):
         return facts
 

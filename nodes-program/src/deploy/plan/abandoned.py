@@ -8,7 +8,7 @@ copies.py and placement.py avoid stale copies where they can. This module judges
 - A service that cannot be pinned to the data, such as a global service or a spread reader, gets a warning.
 - Otherwise the deployment is refused.
 - The deployment is also refused if a service would start empty while only stale copies are left, unless
-  `deleteData` lists the data.
+  `deleteData` covers the data.
 """
 
 import shlex
@@ -112,7 +112,7 @@ class StaleCopies:
         """Returns the nodes of the stale copies, if no current copy is left, and the service would start
         empty without the user's consent."""
         name = volume.name
-        if volume.current_nodes or name in self.swarm.may_be_deleted:
+        if volume.current_nodes or volume.is_given_up:
             return []
         search = self.facts.searches.get(name)
         if search and (search.is_remote or search.found_on - {node.id for node in volume.stale_nodes}):
@@ -196,9 +196,9 @@ class StaleCopies:
         yield f"To use a backup, run: {VOLUMES} restore {quoted} {target.hostname}"
         yield f"To use an archive, {first}: {VOLUMES} import {quoted} {target.hostname} <data.tar"
         if not is_occupied:
-            yield f"{start_empty_advice(volume.name)} for one deployment."
+            yield f"{start_empty_advice(self.swarm, volume.name)}."
         elif volume.missing_ids:
-            yield f"{start_empty_advice(volume.name)}, and delete the copy on {target.title}."
+            yield f"{start_empty_advice(self.swarm, volume.name)}, and delete the copy on {target.title}."
         else:
             yield f"To start without that data, delete the copy on {target.title}."
 

@@ -15,6 +15,7 @@ from model.mounts import is_path
 from model.service import Service
 from model.spec import Mount, ServiceSpec
 from model.swarm import Node, Swarm
+from model.volume import Volume
 from shared.service_labels import UNMOUNT_LABEL
 from shared.words import to_file
 
@@ -35,10 +36,10 @@ def continuity_refusals(request: Request, swarm: Swarm, drafts: Sequence[Draft])
 
 
 def has_protected_data(swarm: Swarm, name: str) -> bool:
-    """Returns whether a volume or path contains data and is not listed in `deleteData`. Data on a lost node
+    """Returns whether a volume or path contains data that `deleteData` does not cover. Data on a lost node
     counts too, while a service is pinned to it."""
     is_awaited = any(name in service.spec.pins for service in swarm.writers(name))
-    return (swarm.has_data(name) or is_awaited) and name not in swarm.may_be_deleted
+    return (swarm.has_data(name) or is_awaited) and not Volume(swarm, name).is_given_up
 
 
 def names_allowed_to_unmount(request: Request, spec: ServiceSpec) -> frozenset[str]:
@@ -126,7 +127,7 @@ def renamed_service_errors(
     )
 
     for name in sorted(dropped) if empty else []:
-        if swarm.has_data(name) and name not in swarm.may_be_deleted:
+        if swarm.has_data(name) and not Volume(swarm, name).is_given_up:
             yield (
                 f"volumes: {name} has data and loses its service, while {', '.join(empty)} would begin"
                 f" empty. To keep the data, {rename_or_copy_advice(name, empty[0])}. If these volumes are"

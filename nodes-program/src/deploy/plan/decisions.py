@@ -31,6 +31,7 @@ from model.shadowed import Source
 from model.spec import ServiceSpec
 from model.swarm import Swarm
 from model.visible_names import VisibleNames, running_visible_names, visible_names_of
+from model.volume import not_given_up
 from release.record import pre_start_of
 from shared.service_labels import PRE_START_LABEL, PRE_START_PENDING_LABEL
 
@@ -75,9 +76,9 @@ class Decisions:
     kept_volume_warnings: Sequence[PlanWarning]
 
     @property
-    def data_to_restore(self) -> set[str]:
-        """The lost volumes and paths that `deleteData` does not list."""
-        return self.lost.keys() - self.swarm.may_be_deleted
+    def data_to_restore(self) -> frozenset[str]:
+        """The lost volumes and paths that `deleteData` does not cover."""
+        return not_given_up(self.swarm, self.lost)
 
     @property
     def planned_drafts(self) -> list[Draft]:
@@ -88,7 +89,7 @@ class Decisions:
 def decide(request: Request, swarm: Swarm, facts: Facts, fallback: Sequence[ServiceSpec]) -> Decisions:
     # Translate the compose file into service specs, with image digests.
     request, kept_volumes = keep_volumes(
-        request, swarm, (facts.before_recovery | facts.in_bucket) - swarm.may_be_deleted
+        request, swarm, not_given_up(swarm, facts.before_recovery | facts.in_bucket)
     )
     resolved = resolve(request, swarm, facts.lookups)
     facts = replace(facts, lookups=resolved.lookups)

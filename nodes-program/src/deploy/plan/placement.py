@@ -142,7 +142,7 @@ class Scheduler:
 
     def place(self, group: Group) -> None:
         """Assigns a group of services that share volumes to one node, or reports why that is impossible. A
-        volume that prevents the placement starts empty if it is a tmpfs or is listed in `deleteData`."""
+        volume that prevents the placement starts empty if it is a tmpfs or if `deleteData` covers it."""
         self.result.refusals += copy_in_progress_errors(self.swarm, group)
         problems = self.checks.problems_of(group)
 
@@ -180,7 +180,13 @@ class Scheduler:
         ]
 
     def may_start_empty(self, location: Location) -> bool:
-        return location.name in self.swarm.may_be_deleted or location.name in self.shared_tmpfs
+        name = location.name
+        if name in self.shared_tmpfs:
+            return True
+        if location.node:
+            return self.swarm.consents.cover_copy(name, location.node.hostname)
+        volume = Volume(self.swarm, name)
+        return volume.is_loss_given_up if volume.missing_ids else volume.is_given_up
 
     def keep_placement_and_warn(self, group: Group, reasons: Sequence[str]) -> None:
         """Keeps the current placement of unchanged services that cannot be placed, and warns with

@@ -66,7 +66,7 @@ class PlacementChecks:
                     f"{at}: the node with its {with_noun(name)} is gone, or has lost that data."
                     f" {how_to_restore(self.swarm, name)}. If"
                     " `digitalocean-swarm volumes` lists a copy, choose it with `volumes move`."
-                    f" {start_empty_advice(name)}",
+                    f" {start_empty_advice(self.swarm, name)}",
                     location,
                 )
             elif name in self.searches and location.node is None:
@@ -205,7 +205,7 @@ class PlacementChecks:
                 yield PlacementProblem(
                     f"services.{draft.key}: {owner} {with_noun(location.name)} is on {titles(group.nodes)},"
                     f" which its constraints exclude. Revert the constraints, or move the data: {MOVE}"
-                    f" {shlex.quote(location.name)} NODE. {start_empty_advice(location.name)}",
+                    f" {shlex.quote(location.name)} NODE. {start_empty_advice(self.swarm, location.name)}",
                     location,
                 )
 
@@ -327,8 +327,8 @@ def with_noun(name: str) -> str:
     return f"host path {name}" if is_path(name) else f"volume {name}"
 
 
-def start_empty_advice(name: str) -> str:
-    return f"To start without that data, add {shlex.quote(name)} to the cluster's deleteData"
+def start_empty_advice(swarm: Swarm, name: str) -> str:
+    return f"To start without that data, {swarm.consents.advice(name)}"
 
 
 def compose_paths(drafts: Sequence[Draft]) -> str:

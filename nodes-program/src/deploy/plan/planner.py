@@ -98,7 +98,7 @@ def refusals_of(decided: Decisions, shared_data: SharedDataChecks) -> Iterator[s
 
     yield from recovery_refusals(swarm, drafts, facts, decided.lost, placement)
     yield from StaleCopies(swarm, drafts, facts, placement).refusals(decided.data_to_restore)
-    yield from unreadable_bucket_errors(decided.new - swarm.may_be_deleted, facts)
+    yield from unreadable_bucket_errors(swarm, decided.new, facts)
     yield from decided.resolved.refusals
     yield from route_refusals(request, swarm, decided.written, names.others)
     yield from removed_definition_errors(request, names.planned, names.running, names.others)

@@ -9,12 +9,12 @@ from deploy.model.request import Request
 from deploy.plan.drafts import Draft
 from deploy.plan.operations import PlanWarning
 from deploy.plan.placement import Placement
-from deploy.plan.placement_checks import start_empty_advice
 from model.backups import DUMP_RECIPE, OFF, mode_of
+from model.consent import CLUSTER_SETTING
 from model.copy import command_to_label
 from model.mounts import is_path
 from model.swarm import Swarm
-from model.volume import Volume
+from model.volume import Volume, not_given_up
 from model.volume_templates import is_template
 from shared.words import to_file
 
@@ -96,8 +96,8 @@ def recovery_refusals(
 ) -> Iterator[str]:
     """Yields a single error that lists the stack's lost volumes and paths, and how to get them back.
 
-    lost: maps each lost volume or path to a service that needs it. Those in `deleteData` are skipped."""
-    awaited = {name: draft for name, draft in lost.items() if name not in swarm.may_be_deleted}
+    lost: maps each lost volume or path to a service that needs it. Skips what `deleteData` covers."""
+    awaited = {name: draft for name, draft in lost.items() if not Volume(swarm, name).is_given_up}
     if not awaited:
         return
 
@@ -113,7 +113,7 @@ def recovery_refusals(
         if mode_of([draft.spec for draft in drafts if name in draft.spec.data], name) == OFF
     ]
     yield "\n    ".join(
-        [*waiting_service_lines(awaited, facts), *recovery_advice(targets, without_backups, facts)]
+        [*waiting_service_lines(awaited, facts), *recovery_advice(swarm, targets, without_backups, facts)]
     )
 
 
@@ -133,7 +133,7 @@ def waiting_service_lines(awaited: Mapping[str, Draft], facts: Facts) -> Iterato
 
 
 def recovery_advice(
-    targets: Mapping[str, str], without_backups: Sequence[str], facts: Facts
+    swarm: Swarm, targets: Mapping[str, str], without_backups: Sequence[str], facts: Facts
 ) -> Iterator[str]:
     """Yields the lines of an error that say how to restore, import or give up lost data.
 
@@ -169,16 +169,25 @@ def recovery_advice(
         yield ("If the old droplet still exists, power it on, and export the data first:")
         yield f"  digitalocean-swarm volumes export --stop --from DROPLET {quoted} {to_file('data.tar')}"
 
-    yield f"{start_empty_advice(example)} for one `pulumi up`. That deletes no backup"
+    yield f"To start without that data, {consent_advice(swarm, list(targets))}. That deletes no backup"
 
 
-def unreadable_bucket_errors(names: Collection[str], facts: Facts) -> Iterator[str]:
+def consent_advice(swarm: Swarm, names: Sequence[str]) -> str:
+    """Returns the end of a sentence that says how to give up any of these volumes and paths."""
+    if len(names) == 1:
+        return swarm.consents.advice(names[0])
+    entries = ", ".join(shlex.quote(swarm.consents.new_entry(name)) for name in names)
+    return f"add its entry to {CLUSTER_SETTING}: {entries}"
+
+
+def unreadable_bucket_errors(swarm: Swarm, new: Collection[str], facts: Facts) -> Iterator[str]:
     """Yields an error if volumes would start empty while the bucket cannot be searched for their backups."""
+    names = sorted(not_given_up(swarm, new))
     if names and facts.bucket_error:
         yield (
-            f"{', '.join(sorted(names))} would start empty, and the bucket cannot be checked for earlier"
+            f"{', '.join(names)} would start empty, and the bucket cannot be checked for earlier"
             f" backups: {facts.bucket_error}. Run `pulumi up` again when the bucket works. If the data is"
-            " new, you can instead add it to the cluster's deleteData for one `pulumi up`"
+            f" new, you can instead {consent_advice(swarm, names)}"
         )
 
 
@@ -188,5 +197,5 @@ def recovery_warnings(
     """new: the result of `new_data`."""
     for name in sorted((new & facts.before_recovery) - lost.keys()):
         yield PlanWarning(f"{name} starts empty, because neither a node nor a backup is known to have it")
-    for name in sorted(lost.keys() & swarm.may_be_deleted):
+    for name in sorted(lost.keys() - not_given_up(swarm, lost)):
         yield PlanWarning(f"{name} is listed in deleteData, so it starts empty")

@@ -115,6 +115,9 @@ class ReplicaRules:
                 return False
             return keeps_access(draft, name) or name in written_by(before)
 
+        def is_allowed(name: str) -> bool:
+            return swarm.consents.lists(name) and not has_protected_data(swarm, name)
+
         setting = "max_replicas_per_node" if draft.spec.needs_several_nodes else "preferences"
         fix = (
             "Set `deploy.replicas: 1`"
@@ -127,7 +130,7 @@ class ReplicaRules:
             draft,
             f"services.{draft.key}: `deploy.placement.{setting}` spreads its replicas, and each node has its"
             f" own copy of {', '.join(names)}, which begins empty.{copies} {fix}. {IF_A_CACHE}",
-            all(name in swarm.may_be_deleted or was_spread(name) for name in names),
+            all(is_allowed(name) or was_spread(name) for name in names),
         )
 
     def global_breaches(self, draft: Draft) -> Iterator[Breach]:
@@ -151,7 +154,7 @@ class ReplicaRules:
                     draft,
                     f"services.{draft.key}: is global, and starts on {titles(without_data)} without its data"
                     f" in {name}, which is on {titles(nodes)}. Give the service the placement constraint"
-                    f" `node.hostname == {nodes[0].hostname}`. {start_empty_advice(name)}",
+                    f" `node.hostname == {nodes[0].hostname}`. {start_empty_advice(swarm, name)}",
                     is_tolerated=False,
                 )
 

@@ -2,6 +2,7 @@ import * as assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
 
 import { command } from "../../clients/commands";
+import { advised } from "../../clients/direct-stack";
 import { lose } from "../../clients/swarm";
 import { must } from "../../faults/fault";
 import {
@@ -75,10 +76,17 @@ export const DATA: readonly Scenario[] = [
       assert.match(given.log, /deleteData names shop_rose, but no node has such data/);
       assert.equal(await inContainer(world, "shop_db", "ls /data"), "");
 
-      // The record outlives the service.
-      assert.match(await world.upFails(revised("r4", stacks({}))), /shop_rows, which no service mounts/);
+      // The record outlives the service, and the forgotten entry does not cover the new volume.
+      const refusal = await world.upFails(revised("r4", { ...stacks({}), deleteData: ["shop_rows"] }));
+      assert.match(refusal, /shop_rows, which no service mounts/);
+      const deleteData = [advised(refusal, /add (\S+) to the cluster's deleteData/)];
+      const again = revised("r4", { ...stacks({}), deleteData });
+      assert.match((await world.up(again)).log, /this data is deleted with the droplet: shop_rows/);
+      await world.unchanged(again);
+
+      await world.up(revised("r4", { ...shop(), deleteData }));
       const cache = shop(keeper("rows"), { rows: { labels: { "digitalocean-swarm.disposable": "true" } } });
-      await world.up(revised("r4", cache));
+      await world.up(revised("r5", cache));
     },
   ),
   withStacks(

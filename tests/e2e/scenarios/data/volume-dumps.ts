@@ -158,8 +158,11 @@ async function destroyed(world: World, storage: Storage): Promise<void> {
   await command(world, "volumes remove --yes shop_dumps");
   await world.destroy();
   ledger.rewind(rows);
-  const takeOver = advised(await world.upFails(configOf(storage, compose)), /takeOver` to (cluster-\w+)/);
-  const config = configOf(storage, compose, { takeOver });
+  const forgotten = { deleteData: ["shop_data"] };
+  const refusal = await world.upFails({ ...configOf(storage, compose), ...forgotten });
+  const takeOver = advised(refusal, /takeOver` to (cluster-\w+)/);
+  // An entry that was forgotten in the configuration does not give up the data in the bucket.
+  const config = { ...configOf(storage, compose, { takeOver }), ...forgotten };
   await world.upFails(config);
   const log = await world.upFails(config);
   say(advised(log, /(services.db: waits for[^]*?no backup)/));
