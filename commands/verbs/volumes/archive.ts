@@ -23,7 +23,8 @@ export interface ExportOptions {
 
 /**
  * Writes the content of a volume or host path to `out`, as a tar archive. With `stop`, nothing writes to the
- * data during the export. Otherwise warns about the services that may write to the data.
+ * data during the export. Otherwise warns about the services that may write to the data, and fails after the
+ * transfer if files have changed.
  * @param requested - A volume's name, a path, or the beginning of an anonymous volume's name.
  * @param earlier - The archive with files that this export will replace, if any. An empty export then fails.
  */
@@ -55,16 +56,22 @@ export async function exportData(
       );
 
     const sending = origin.start("send", name, ...paused);
+    // A rescue may have no better copy, so the archive is completed first.
+    const changes: FilesChanged[] = [];
     const done = sending.done.catch((error: unknown) => {
-      if (stop || !(error instanceof FilesChanged)) throw error;
-      report(
-        `warning: ${error.message}, so the archive may be inconsistent. For a consistent archive, stop the services that write to the files, and export again`,
-      );
+      if (!(error instanceof FilesChanged)) throw error;
+      changes.push(error);
     });
-
     await transfer({ ...sending, done }, archiveOutput(out), bytes =>
       report(`exporting ${requested} from ${origin.name}: ${bytes}`),
     );
+
+    const [changed] = changes;
+    const advice = stop || ANONYMOUS.test(name) ? "Stop whatever writes to the files" : "Add --stop";
+    if (changed)
+      throw new CommandFailed(
+        `${changed.message}, so the archive may be inconsistent, and a database in it may be damaged. The whole archive was written, but do not replace an earlier archive with it. ${advice}, and export again`,
+      );
   };
 
   // No manager can stop the services of a node outside a working swarm, so pause its containers instead.

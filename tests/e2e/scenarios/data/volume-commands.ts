@@ -125,7 +125,7 @@ async function copiesWithReaders(world: World): Promise<void> {
     target,
     `head -c 30M /dev/zero >${folder}/log && systemd-run --unit grow sh -c 'while sleep 0.01; do echo >>${folder}/log; done'`,
   );
-  const live = await exported(world, "shop_files");
+  const live = await exported(world, "shop_files", 2);
   await must(world, target, "systemctl stop grow");
   assert.match(
     live.log,
@@ -331,13 +331,13 @@ async function placesOf(world: World, service: string) {
   return container?.hostname === first.hostname ? ([first, second] as const) : ([second, first] as const);
 }
 
-async function exported(world: World, line: string): Promise<{ archive: Buffer; log: string }> {
+async function exported(world: World, line: string, status = 0): Promise<{ archive: Buffer; log: string }> {
   const { exitCode, stdout, stderr } = await startCommand(world, ["volumes", "export", ...line.split(" ")], {
     encoding: "latin1",
     stripFinalNewline: false,
   });
   world.report(`$ volumes export ${line}\n${stderr}`);
-  assert.equal(exitCode, 0, stderr);
+  assert.equal(exitCode, status, stderr);
   return { archive: Buffer.from(stdout, "latin1"), log: stderr };
 }
 

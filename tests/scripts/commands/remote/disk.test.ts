@@ -1,8 +1,11 @@
 /** The host's part of `volumes`, on paths of this machine. */
 import { mkdirSync } from "node:fs";
+import { PassThrough } from "node:stream";
+import { buffer } from "node:stream/consumers";
 
 import { Disk, FilesChanged } from "../../../../commands/remote/disk";
 import { Ssh } from "../../../../commands/remote/ssh";
+import { exportData } from "../../../../commands/verbs/volumes/archive";
 import { FakePrograms } from "../../../commands/helpers/fake-programs";
 import { CLUSTER } from "../../../commands/helpers/fixtures";
 
@@ -50,4 +53,26 @@ test.each([
   const error: unknown = await onDisk(disk => disk.run("send", "/srv")).catch((thrown: unknown) => thrown);
   expect(error instanceof FilesChanged).toBe(hasChanged);
   expect(String(error)).toMatch(hasChanged ? /files have changed/ : /web-0: tar: a reason/);
+});
+
+test("an export whose files have changed is written to its end, and then fails", async () => {
+  const size = 4 * 2 ** 20;
+  fake = new FakePrograms({ ...PROGRAMS, docker: "", tar: `head -c ${size} /dev/zero; exit 1` });
+  fake.write("rows", "orders");
+  const out = new PassThrough();
+  const archive = buffer(out);
+
+  await expect(
+    Ssh.within(CLUSTER, ssh =>
+      exportData(
+        { cluster: CLUSTER, ssh, report: () => undefined },
+        fake.dir,
+        { from: "web-0" },
+        out,
+        undefined,
+      ),
+    ),
+  ).rejects.toThrow(/files have changed.*Add --stop/);
+  out.end();
+  expect(await archive).toHaveLength(size);
 });
