@@ -67,11 +67,28 @@ async function updateAtOnce(source: Source): Promise<number> {
     () => READING_HISTORY,
     () => history.warning(true),
   );
+
+  const unpulled = await history.unpulledCommit();
+  if (unpulled) return refuseChanges(source, unpulled);
   return runPulumi(source, narrator, {
     args: UP,
     env: { ...record.env, [DESCRIBE_VARIABLE]: "true" },
     history,
   });
+}
+
+/**
+ * Runs only a preview for a checkout that has yet to pull the live commit. Returns the exit status.
+ * @throws CommandFailed if the preview has changes, which would undo that commit.
+ */
+async function refuseChanges(source: Source, commit: string): Promise<number> {
+  const narrator = new Narrator(new Screen(), true);
+  const status = await runPulumi(source, narrator, { args: ["preview"], env: new RunRecord().env });
+  if (!narrator.hasChanges && (status === 0 || !narrator.hasBegun)) return status;
+
+  throw new CommandFailed(
+    `nothing was deployed, because this checkout lacks ${commit}, which its upstream branch has. Run \`git pull\`, and deploy again. To undo that commit, pull and revert it, or deploy without \`--yes\`, and confirm`,
+  );
 }
 
 /**

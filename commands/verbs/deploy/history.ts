@@ -5,6 +5,7 @@ import {
   describeLiveCommit,
   hasCommit,
   isCommitHash,
+  lacksOnlyPull,
   missingCommitWarning,
 } from "../../../components/applications/stack/preview/checkout";
 import { CommandFailed } from "../../common/process";
@@ -61,18 +62,17 @@ export class History {
     if (contents instanceof CommandFailed)
       return `cannot tell whether this deployment undoes a colleague's update, because ${contents.message}`;
 
-    const { lastChange } = contents;
-    // After a destroy, no commit is live.
-    if (!wantsChanges || lastChange?.kind !== "update") return undefined;
+    const live = wantsChanges ? missingCommitIn(contents) : undefined;
+    if (!live || this.record.entries("checkout-warning").some(({ commit }) => commit === live.commit))
+      return undefined;
+    return missingCommitWarning(".", live.description, "deployment");
+  }
 
-    const { "git.head": commit = "", "git.author": author } = lastChange.environment ?? {};
-    const hasWarned = this.record.entries("checkout-warning").some(entry => entry.commit === commit);
-    if (hasWarned || !isCommitHash(commit) || hasCommit(".", commit)) return undefined;
-
-    const time = lastChange.startTime.replace(/\.\d+Z$/, "Z");
-    const details = `${author ? `written by ${author}, ` : ""}deployed at ${time}`;
-    const description = describeLiveCommit({ commit, subject: lastChange.message }, details);
-    return missingCommitWarning(".", description, "deployment");
+  /** Describes the commit of the last change, if the checkout lacks that commit and `git pull` would bring it. */
+  public async unpulledCommit(): Promise<string | undefined> {
+    const contents = await this.contents;
+    const live = contents instanceof CommandFailed ? undefined : missingCommitIn(contents);
+    return live && lacksOnlyPull(".", live.commit) ? live.description : undefined;
   }
 
   /**
@@ -85,6 +85,16 @@ export class History {
     if (contents instanceof CommandFailed) return false;
     return !isDeepStrictEqual(await readNewest(source, FIRST_PAGE_SIZE), contents.firstPage);
   }
+}
+
+/** Returns the commit of the last change, if the checkout lacks it. After a destroy, no commit is live. */
+function missingCommitIn({ lastChange }: Contents): { commit: string; description: string } | undefined {
+  const { "git.head": commit = "", "git.author": author } = lastChange?.environment ?? {};
+  if (lastChange?.kind !== "update" || !isCommitHash(commit) || hasCommit(".", commit)) return undefined;
+
+  const time = lastChange.startTime.replace(/\.\d+Z$/, "Z");
+  const details = `${author ? `written by ${author}, ` : ""}deployed at ${time}`;
+  return { commit, description: describeLiveCommit({ commit, subject: lastChange.message }, details) };
 }
 
 async function readContents(source: Source): Promise<Contents> {

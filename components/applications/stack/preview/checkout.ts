@@ -5,9 +5,29 @@ import type { LiveRelease } from "./live";
 
 export const isCommitHash = (text: string): boolean => /^[\da-f]{40,}$/.test(text);
 
+const isAncestor = (folder: string, commit: string, revision: string): boolean =>
+  git(folder, "merge-base", "--is-ancestor", commit, revision) !== undefined;
+
 /** Returns whether a commit is in the history of the checkout in `folder`. */
-export const hasCommit = (folder: string, commit: string): boolean =>
-  git(folder, "merge-base", "--is-ancestor", commit, "HEAD") !== undefined;
+export const hasCommit = (folder: string, commit: string): boolean => isAncestor(folder, commit, "HEAD");
+
+/**
+ * Returns whether the upstream branch has a commit that the checkout in `folder` lacks, so that `git pull` would bring it.
+ * Asks the remote repository too, because the checkout may not have fetched since. No branch is changed.
+ */
+export function lacksOnlyPull(folder: string, commit: string): boolean {
+  if (hasCommit(folder, commit)) return false;
+  if (isAncestor(folder, commit, "@{upstream}")) return true;
+
+  const branch = git(folder, "symbolic-ref", "--quiet", "HEAD")?.trim();
+  const format = "--format=%(upstream:remotename) %(upstream:remoteref)";
+  const [remote, ref] = (branch && git(folder, "for-each-ref", format, branch))?.trim().split(" ") ?? [];
+  if (!remote || !ref) return false;
+
+  const fetch = ["fetch", "--quiet", "--no-tags", "--no-recurse-submodules", "--refmap=", "--", remote, ref];
+  const isFetched = git(folder, "-c", "credential.interactive=false", ...fetch) !== undefined;
+  return isFetched && isAncestor(folder, commit, "FETCH_HEAD");
+}
 
 /** Returns a warning if the Git checkout in `folder` may lack changes of the live release. */
 export function checkoutWarnings(folder: string, live?: Origin & Partial<LiveRelease>): string[] {
@@ -37,7 +57,7 @@ export const liveCommitIn = (message: string): string | undefined =>
 
 /**
  * Returns the warning for a checkout that lacks a commit, or `undefined` if `folder` is in no repository. A missing
- * commit is not an error, because a rebase or a squash merge also drops a commit.
+ * commit alone is not an error, because a rebase or a squash merge also drops a commit.
  * @param commit - The result of {@link describeLiveCommit}.
  * @param change - What may undo the commit.
  */

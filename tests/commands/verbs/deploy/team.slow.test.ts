@@ -112,26 +112,47 @@ withTeam.each<[string, Ending]>([
   expect(bob.live).toBe("first");
 });
 
-withTeam("an outdated checkout is warned until it has pulled, whatever else it has run", async () => {
-  const { ann, bob } = await team();
-  expect(await ann.release("second")).not.toContain("warning");
+withTeam(
+  "an outdated checkout is warned, and refused with --yes, until it has pulled, whatever else it has run",
+  async () => {
+    const { ann, bob } = await team();
+    expect(await ann.release("second")).not.toContain("warning");
 
-  expect(await decline(await bob.startDeploy())).toMatch(OUTDATED);
-  // Version 0.11.0 leaves a failed update without changes after a "no".
-  await bob.run(`pulumi refresh --yes --skip-preview; pulumi refresh --yes --skip-preview
+    expect(await decline(await bob.startDeploy())).toMatch(OUTDATED);
+    // Version 0.11.0 leaves a failed update without changes after a "no".
+    await bob.run(`pulumi refresh --yes --skip-preview; pulumi refresh --yes --skip-preview
     echo 'process.exit(1)' >index.js; ! pulumi up --yes --skip-preview; git checkout index.js`);
-  expect(await decline(await bob.startDeploy())).toMatch(OUTDATED);
-  expect(await bob.run("digitalocean-swarm deploy --yes")).toMatch(OUTDATED);
+    expect(await decline(await bob.startDeploy())).toMatch(OUTDATED);
 
-  // Ann's checkout is ahead of the commit that Bob has deployed.
-  expect(await ann.run("digitalocean-swarm deploy --yes")).not.toContain("warning");
-  await bob.run("git pull; pulumi config set version third");
-  expect(await bob.run("digitalocean-swarm deploy --yes")).not.toContain("warning");
+    // Bob has not even fetched.
+    const refusal = await bob.run("! digitalocean-swarm deploy --yes");
+    expect(refusal).toMatch(/nothing was deployed, because this checkout lacks the live commit .*`git pull`/);
+    expect([bob.live, await bob.run("git log --format=%s @{upstream}")]).toEqual([
+      "second",
+      expect.not.stringContaining("second"),
+    ]);
 
-  await ann.release("fourth");
-  expect(await bob.run("rm -rf .git; digitalocean-swarm deploy --yes")).not.toContain("warning");
-  expect(bob.live).toBe("third");
-});
+    const confirmed = await bob.startDeploy();
+    confirmed.type("yes\r");
+    expect([await confirmed.end(), bob.live]).toEqual([expect.stringMatching(OUTDATED), "first"]);
+
+    // Ann's checkout is ahead of the commit that Bob has deployed.
+    expect(await ann.run("digitalocean-swarm deploy --yes")).not.toContain("warning");
+    await bob.run("git pull; pulumi config set version third");
+    expect(await bob.run("digitalocean-swarm deploy --yes")).not.toContain("warning");
+
+    // A checkout of an earlier commit has no upstream branch, so it can go back.
+    await ann.release("fourth");
+    expect(await bob.run("git checkout --detach; digitalocean-swarm deploy --yes")).toContain(
+      "lacks the live",
+    );
+    expect(bob.live).toBe("third");
+
+    await ann.release("fifth");
+    expect(await bob.run("rm -rf .git; digitalocean-swarm deploy --yes")).not.toContain("warning");
+    expect(bob.live).toBe("third");
+  },
+);
 
 withTeam("a yes applies to the previewed Pulumi stack, after one prompt for the passphrase", async () => {
   const { ann } = await team();

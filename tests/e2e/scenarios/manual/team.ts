@@ -226,7 +226,9 @@ async function staleCluster(ann: Checkout, bob: Checkout): Promise<void> {
   assert.match(await bob.declineDeploy(), new RegExp(`DELETES Droplet.*${lacksWorker.source}`));
 
   await bob.run("pulumi refresh --yes --skip-preview");
-  assert.match(await bob.run("digitalocean-swarm deploy --yes"), lacksWorker);
+  assert.match(await bob.run("! digitalocean-swarm deploy --yes"), /nothing was deployed.*"Add a worker"/);
+  await bob.run("git pull --quiet; git revert --no-edit HEAD");
+  assert.doesNotMatch(await bob.run("digitalocean-swarm deploy --yes"), /live commit/);
 }
 
 async function goodRelease(world: World, bob: Checkout): Promise<void> {
