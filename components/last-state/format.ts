@@ -12,8 +12,10 @@
  * - 8: version 0.9.0. It would start a service on an abandoned copy of its data.
  * - 9: versions 0.10.0 to 0.12.0. They would run the Commands in command-names.ts again, and would give Ubuntu to the new
  *   nodes of a pool whose default image is Debian.
+ * - 10: version 0.13.0. It would restart each service that has the default keepalive time, and would apply a spent entry
+ *   of `deleteData` again.
  */
-export const STATE_FORMAT = 10;
+export const STATE_FORMAT = 11;
 
 /** Returns the highest `stateFormat` in these outputs of a stack and of its clusters, or 0 if none has one. */
 export function formatIn(outputs: readonly { readonly stateFormat?: unknown }[]): number {

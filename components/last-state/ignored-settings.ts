@@ -14,8 +14,10 @@ import type { LastState } from "./state";
 type ComponentType = "SwarmCluster" | "Swarm" | "SwarmIngress";
 
 export interface IgnoredSetting extends ValidationError {
-  /** Returns whether the setting was in effect until now. It is asked only of a state without `ignoredSettings`. */
+  /** Returns whether the setting was in effect until now. It is asked only of a state that cannot list the setting. */
   readonly wasInEffect?: (state: LastState) => boolean;
+  /** LEGACY: the first format of the state that lists this kind of setting in `ignoredSettings`. */
+  readonly listedSince?: number;
 }
 
 export interface SettingsOwner {
@@ -48,14 +50,15 @@ export async function refuseIgnoredSettings(
   // The component's aliases are known once its constructor has returned.
   const { readError } = await lastState();
   const state = await lastStateOf(type === "SwarmIngress" ? "ingress" : "swarm", name);
-  const outputs = state.byName<{ ignoredSettings: string[] }>(type).get(name) ?? {};
+  const outputs = state.byName<{ ignoredSettings: string[]; stateFormat: number }>(type).get(name) ?? {};
   // A component has no outputs until an update has completed it.
   const isNew = Object.values<unknown>(outputs).every(value => !value);
 
-  const alreadyRuns = ({ path, wasInEffect }: IgnoredSetting): boolean =>
-    isNew
-      ? Boolean(isRestored) || readError !== undefined
-      : (outputs.ignoredSettings?.includes(path) ?? !wasInEffect?.(state));
+  const alreadyRuns = ({ path, wasInEffect, listedSince = 0 }: IgnoredSetting): boolean => {
+    if (isNew) return Boolean(isRestored) || readError !== undefined;
+    const listed = (outputs.stateFormat ?? 0) >= listedSince ? outputs.ignoredSettings : undefined;
+    return listed?.includes(path) ?? !wasInEffect?.(state);
+  };
   raise(
     errorPrefix,
     settings.filter(setting => !alreadyRuns(setting)).map(({ path, reason }) => ({ path, reason })),

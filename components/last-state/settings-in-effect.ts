@@ -1,4 +1,4 @@
-/** Recognizes the settings whose absence would remove something that runs. */
+/** LEGACY: recognizes the settings whose absence would remove something that runs, in a state that does not list its ignored settings. */
 import { markersIn } from "./protection";
 import type { LastState } from "./state";
 
@@ -9,8 +9,10 @@ export function wasSettingInEffect(key: string, state: LastState): boolean {
       return state.all("SwarmStack").some(({ urn }) => !urn.includes(":SwarmIngress$"));
     case "ingress":
       return state.all("SwarmIngress").length > 0;
-    case "workers":
-      return state.all("NodePool").some(({ name }) => !name.endsWith("-manager"));
+    case "workers": {
+      const managers = state.all("SwarmCluster").map(({ name }) => `${name}-manager`);
+      return state.all("NodePool").some(({ name }) => !managers.includes(name));
+    }
     case "deletionProtection":
       return markersIn(state).length > 0;
     case "volumeBackups":

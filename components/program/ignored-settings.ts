@@ -2,13 +2,14 @@
  * Finds the settings that Pulumi ignores without a word: those with another project's name as their prefix, and those that
  * stand outside `config` in their file.
  */
+import { existsSync } from "node:fs";
 import * as path from "node:path";
 
 import * as pulumi from "@pulumi/pulumi";
 import { isMap, isNode, parseDocument, stringify, visit } from "yaml";
 
 import { NO_BREAK_SPACE } from "../applications/stack/compose/lookalikes";
-import { isTree, type Tree } from "../applications/stack/compose/tree";
+import { isTree, type Tree, treeOf } from "../applications/stack/compose/tree";
 import { projectFile, stackFiles } from "../common/pulumi-stacks";
 import { Reading } from "../common/reading";
 import { readText } from "../common/text";
@@ -30,6 +31,8 @@ interface WrittenKey {
 /** Users paste the settings from the manual, whose project has this name. */
 const PROJECT_IN_MANUAL = "shop";
 
+const FORMAT_WITH_STACK_PREFIXES = 11;
+
 const writtenNameOf = ({ key }: WrittenKey): string => key.slice(key.indexOf(":") + 1).trim();
 
 /** Returns the setting that a key stands for. Only a key with the project's prefix is taken for a typo. */
@@ -44,7 +47,7 @@ const namespaceOf = ({ key }: WrittenKey): string =>
   key.includes(":") ? key.slice(0, key.indexOf(":")).trim() : pulumi.getProject();
 
 export interface IgnoredInConfig {
-  /** The settings that no code can read as they are written. */
+  /** The settings that no code can read as they are written, and those with the name of a stack as their prefix. */
   readonly certain: readonly IgnoredSetting[];
   /** The keys of other namespaces inside `config`. The user's own program may read them. */
   readonly likely: readonly IgnoredSetting[];
@@ -70,30 +73,50 @@ export function findIgnoredSettings(): IgnoredInConfig {
 
   const isOurs = (namespace: string) =>
     [PROJECT_IN_MANUAL, PROJECT_OF_CLONE].includes(namespace) || isTypoOf(namespace, project);
-  // A single value inside `config`, as in `db:deletionProtection`, is no evidence by itself.
+  // A single value inside `config`, as in `db:deletionProtection`, does not show that the namespace's other keys are ours.
   const borrowedNamespaces = candidates
     .filter(written => isUnmistakable(written) && (written.misplacedIn ?? isTree(valueOf(written))))
     .map(namespaceOf);
+  const effective = byNamespace(config).get(project) ?? {};
+  const stackNames = [
+    ...[pulumi.getStack(), ...stackFiles(root).keys()],
+    ...Object.keys(treeOf(decodeValue(effective.stacks, "stacks"))),
+  ];
+  const hasStackPrefix = (written: WrittenKey) =>
+    stackNames.includes(namespaceOf(written)) && !isProvider(namespaceOf(written), root);
+  const mayStandForUnset = (written: WrittenKey) =>
+    isUnmistakable(written) && !(nameOf(written) in effective) && !isProvider(namespaceOf(written), root);
   const settings = candidates.filter(
     written =>
       isOurs(namespaceOf(written)) ||
+      hasStackPrefix(written) ||
+      mayStandForUnset(written) ||
       (borrowedNamespaces.includes(namespaceOf(written)) &&
         (isUnmistakable(written) || COMMON_KEYS.includes(nameOf(written)))),
   );
 
-  const effective = byNamespace(config).get(project) ?? {};
   const file = path.basename(stackFile ?? `Pulumi.${pulumi.getStack()}.yaml`);
+  const isUnreadable = (written: WrittenKey) =>
+    written.misplacedIn !== undefined || namespaceOf(written) === project;
   const describe = (written: WrittenKey): IgnoredSetting => ({
     path: written.key.trim(),
     reason: `is ignored, because ${causesOf(written)}. ${adviceFor(written, file, effective)}`,
     wasInEffect: state => !(nameOf(written) in effective) && wasSettingInEffect(nameOf(written), state),
+    listedSince: isUnreadable(written) ? undefined : FORMAT_WITH_STACK_PREFIXES,
   });
-  const isCertain = (written: WrittenKey) =>
-    written.misplacedIn !== undefined || namespaceOf(written) === project;
+  const isCertain = (written: WrittenKey) => isUnreadable(written) || hasStackPrefix(written);
   return {
     certain: settings.filter(isCertain).map(describe),
     likely: settings.filter(written => !isCertain(written)).map(describe),
   };
+}
+
+/** Returns whether a namespace is that of Pulumi, of this package's providers, or of a provider that the project has installed. */
+function isProvider(namespace: string, root: string): boolean {
+  const packages = ["@pulumi", "@pulumiverse"].map(scope =>
+    path.join(root, "node_modules", scope, namespace),
+  );
+  return ["pulumi", "digitalocean", "command", "tls"].includes(namespace) || packages.some(existsSync);
 }
 
 const valueOf = (written: WrittenKey): unknown => decodeValue(written.value, nameOf(written));

@@ -68,7 +68,7 @@ describe("stack outputs", () => {
       tags: {},
       firewallId: "swarm-id",
       openPorts: { toAll: [], toSome: [] },
-      stateFormat: 10,
+      stateFormat: 11,
       vpcId: "the-default",
       vpcRange: "10.114.0.0/20",
     });

@@ -73,6 +73,8 @@ async function warningsOf(lines: string): Promise<string[]> {
 
 test.each([
   ["  shop:deletionProtection: true", "this project is named blog"],
+  ["  prod:deletionProtection: true", "this project is named blog"],
+  ["  db:deletionProtection: true", "this project is named blog"],
   ["  blgo:deletionProtection: true", "this project is named blog"],
   ["blog:deletionProtection: true", "it stands outside `config` in Pulumi.prod.yaml"],
   ["deletionProtection: true", "it stands outside `config` in Pulumi.prod.yaml"],
@@ -145,7 +147,11 @@ test.each([
   ["a provider's object", "  proxmoxve:ssh: { agent: true }\n  pulumi:tags: { team: web }"],
   ["a misplaced key of a provider", "aws:region: us-east-1"],
   ["another type of value", "  queue:workers: 4\n  db:backup: true\n  chat:alerts: { channel: ops }"],
-  ["a single value, which the user's code may read", "  db:deletionProtection: true"],
+  [
+    "another namespace's value beside the real setting",
+    "  db:deletionProtection: true\n  blog:deletionProtection: false",
+  ],
+  ["a provider's value", "  digitalocean:deletionProtection: true"],
   ["common words", "  site:name: Blog\n  site:maintenance: true"],
   ["keys that are not ours", "  shop:colour: red\nblog:colour: red\n  \nconstructor: 1"],
   ["Pulumi's own top-level keys", "encryptionsalt: v1:x\nsecretsprovider: passphrase\nenvironment: [shared]"],
@@ -186,6 +192,20 @@ describe("a program that reads the configuration", () => {
     const last = withoutIgnoredSettings(await up(`  ${line}`));
     await expect(up(line, last)).rejects.toThrow(/is ignored/);
   });
+
+  test.each(["test:deletionProtection: true", "test:region: ams3", "shop:logRetention: { days: 3 }"])(
+    "refuses %s, whose prefix names a stack, unless 0.13.0 has ignored it too",
+    async line => {
+      const last = await up(`  ${STACKS}`);
+      const lines = `  ${STACKS}\n  ${line}`;
+      for (const before of [undefined, last]) await expect(up(lines, before)).rejects.toThrow(/is ignored/);
+
+      const state = JSON.stringify(last.state).replaceAll(/"stateFormat":\d+/g, '"stateFormat":10');
+      const hotfix = await up(lines, { ...last, state: JSON.parse(state) as Recording["state"] });
+      for (const world of [hotfix, await up(lines, hotfix)])
+        expect(world.warnings).toEqual([expect.stringContaining("is ignored")]);
+    },
+  );
 
   test("never refuses a key of another namespace inside `config`", async () => {
     const world = await up("  shop:deletionProtection: true\n  old:workers: { web: { count: 1 } }");
