@@ -27,8 +27,6 @@ services:
     healthcheck: { test: pg_isready --host 127.0.0.1 --username postgres, interval: 3s, start_period: 1m }
     stop_grace_period: 1m
     mem_limit: 1g
-    # dnsrr bypasses the service's virtual IP, which would drop idle database connections after 15 minutes.
-    deploy: { endpoint_mode: dnsrr }
 
 jobs:
   # Dumps the database every night at 03:00 UTC. The last 14 dumps are retained.

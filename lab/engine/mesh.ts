@@ -18,3 +18,8 @@ export async function forThisKernel(compose: string): Promise<string> {
     "ports: [{ published: $1, target: $2, mode: host }]",
   );
 }
+
+/** Returns the line that lets other services reach a service on this kernel. Without IPVS there are no virtual IPs. */
+export async function endpointForThisKernel(): Promise<string> {
+  return (await hasMesh()) ? "" : "\n    deploy: { endpoint_mode: dnsrr }";
+}

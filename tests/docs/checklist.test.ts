@@ -27,8 +27,7 @@ const EXAMPLES = [...PAGES]
 test.each(EXAMPLES)("$place: an example with a database passes the checklist", ({ text }) => {
   const services = Object.values((parse(text) as { services: Record<string, Service> }).services);
   const databases = services.filter(({ image = "" }) => new RegExp(`^${DATABASE}`).test(image));
-  for (const { image, deploy } of databases)
-    expect([image, deploy?.endpoint_mode]).toEqual([expect.stringMatching(/:\d+/), "dnsrr"]);
+  for (const { image } of databases) expect(image).toMatch(/:\d+/);
 
   // An example with a web service shows a whole application. The other examples are excerpts.
   const sites = services.filter(

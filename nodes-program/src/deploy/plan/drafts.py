@@ -11,6 +11,7 @@ from deploy.model.request import Request
 from deploy.plan import lifecycle as lifecycles
 from deploy.plan.compare import same_endpoint, same_tasks
 from deploy.plan.health_checks import with_image_check, with_written_timing
+from deploy.plan.keepalive import with_keepalive, without_default_keepalive
 from deploy.plan.operations import PlanWarning, Role
 from deploy.plan.outages import with_update_order
 from deploy.plan.translate import translate
@@ -115,6 +116,10 @@ def draft_services(
         spec = with_update_order(lifecycles.with_lifecycle(spec, lifecycle, release), lifecycle)
 
         if before is None or not matches_compose_file(before.spec, written, lifecycle, network_names):
+            if before is None or not would_restart_for_keepalive(
+                before.spec, written, lifecycle, network_names
+            ):
+                spec = with_keepalive(spec)
             drafts.append(Draft(key, spec, lifecycle, before, has_same_version=False, needs_no_rerun=False))
             continue
 
@@ -157,17 +162,32 @@ def matches_compose_file(
     # The generated health check tests a port that no longer has a route.
     if not set(running.template.readiness_ports) <= set(routed_ports(written)):
         return False
+    return has_written_tasks(running, written, lifecycle, networks) and same_endpoint(running, written)
 
+
+def would_restart_for_keepalive(
+    running: ServiceSpec, written: ServiceSpec, lifecycle: Lifecycle, networks: Mapping[str, str]
+) -> bool:
+    """Returns whether the tasks lack the default keepalive time, and would otherwise keep running."""
+    lacks_default = without_default_keepalive(running.template, written.template) == running.template
+    return lacks_default and has_written_tasks(running, written, lifecycle, networks)
+
+
+def has_written_tasks(
+    running: ServiceSpec, written: ServiceSpec, lifecycle: Lifecycle, networks: Mapping[str, str]
+) -> bool:
+    """Returns whether the running tasks are as the compose file has them, apart from what deployments add."""
     # Give both templates the same restart condition and health check timing.
     written_template = written.template.with_restart(Restart.ANY)
     running_template = with_written_timing(running.template.with_restart(Restart.ANY), written_template)
+    running_template = without_default_keepalive(running_template, written_template)
 
     # Deployments disable the health check of a one-off, and may add a check where there is none.
     has_health_check = running_template.has_health_check or written_template.has_health_check
-    if lifecycle is Lifecycle.ONE_OFF or (running_version and not has_health_check):
+    if lifecycle is Lifecycle.ONE_OFF or (running.label(VERSION_LABEL) and not has_health_check):
         running_template = running_template.with_container(Healthcheck=None)
         written_template = written_template.with_container(Healthcheck=None)
-    return same_tasks(running_template, written_template, networks) and same_endpoint(running, written)
+    return same_tasks(running_template, written_template, networks)
 
 
 def with_running_template(spec: ServiceSpec, running: Service, lifecycle: Lifecycle) -> ServiceSpec:

@@ -5,6 +5,7 @@ import * as path from "node:path";
 
 import { execa } from "execa";
 
+import { endpointForThisKernel } from "../../../../lab/engine/mesh";
 import { ask } from "../../clients/account-api";
 import { pageOf, provideProxy, PROXY } from "../../clients/https";
 import { poll } from "../../clients/poller";
@@ -52,6 +53,7 @@ async function configured(world: World, outside: Outside): Promise<void> {
   const compose = path.join(folder, "compose.yaml");
   const edit = async (file: string, from: string | RegExp, to: string) =>
     writeFile(path.join(folder, file), (await readFile(path.join(folder, file), "utf8")).replace(from, to));
+  await edit("compose.yaml", /^ {2}db:$/m, `$&${await endpointForThisKernel()}`);
   const shop = {
     compose,
     variables: { DOMAIN, PASSWORD: newPassword() },

@@ -1,6 +1,7 @@
 import * as assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 
+import { endpointForThisKernel } from "../../../../lab/engine/mesh";
 import { ask } from "../../clients/account-api";
 import { cli } from "../../clients/commands";
 import { failuresDuring, labAuthority, pageOf, provideProxy, PROXY } from "../../clients/https";
@@ -36,6 +37,7 @@ async function story(world: World, outside: Outside, project: UserProject): Prom
   project.env = outside.env;
   await project.addCloudInit(awaitingOnStock(...PROXY) + outside.trust);
   await project.insert("index.ts", /new SwarmCluster\(.*\{/, ` dockerMirror: "${world.lab.dockerMirror}",`);
+  await project.insert("compose.yaml", /^ {2}db:$/m, await endpointForThisKernel());
   const started = await project.follow("Start it", {
     "YOUR.OWN.ADDRESS/32": "198.18.0.0/15",
     "YOUR.DOMAIN": DOMAIN,

@@ -12,6 +12,7 @@ import { post, visit } from "../../fixtures/ingress-app/app";
 import { Outside } from "../../fixtures/outside";
 import { awaiting, provide } from "../../fixtures/public-images/images";
 import type { World } from "../../runner/world";
+import { provideVirtualIps } from "../releases/virtual-ips";
 
 const FILES = path.join(__dirname, "../../fixtures/rails-app");
 const HOST = "ledger.example.org";
@@ -31,6 +32,7 @@ export class Ledger {
   /** Deploys the application with the proposals of `init`, and calls `act`. */
   public static async with(world: World, act: (ledger: Ledger) => Promise<void>): Promise<void> {
     await provideProxy(world, /manager/);
+    await provideVirtualIps(world);
     await provide(world, "postgres", "17", /manager|outside/);
     await provide(world, "redis", "7", /manager/);
     await provide(world, "ruby", "3.3-slim", /outside/);

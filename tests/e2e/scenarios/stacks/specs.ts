@@ -119,6 +119,10 @@ async function specs(world: World): Promise<unknown> {
   const lines = await world.onControl(`docker service inspect --format '{{json .Spec}}' ${names.join(" ")}`);
   return JSON.parse(`[${lines.split("\n").join()}]`, (key, value: unknown) => {
     if (["digitalocean-swarm.lifecycle", "digitalocean-swarm.pre-start"].includes(key)) return undefined;
+    if (key === "Sysctls") {
+      const written = Object.entries(value as object).filter(([name]) => !name.endsWith("keepalive_time"));
+      return written.length > 0 ? Object.fromEntries(written) : undefined;
+    }
     if (key === "Constraints") return (value as string[]).filter(text => !text.includes(".data."));
     return key === "Secrets" ? (value as object[]).map(secret => JSON.stringify(secret)).sort() : value;
   });
