@@ -8,6 +8,7 @@ import type { Argument, Table } from "./kinds";
 import { log } from "./log";
 import { Reader } from "./reader";
 import { isMissing, Reading } from "./reading";
+import { describeYamlChange } from "./yaml-changes";
 
 /**
  * Returns the arguments with every value normalized: strings are trimmed, `"3"` becomes a number, and a single value
@@ -78,30 +79,7 @@ class InputReading extends Reading {
 
   /** Reports an error if YAML may have changed what the user wrote. */
   protected override checkSpelling(given: unknown, text: string, path: string): void {
-    const spelling = this.reader.spellingOf?.(path);
-    if (spelling !== undefined && isChangedByYaml(spelling, given, text))
-      this.addError(
-        path,
-        `is written as ${spelling}, which YAML reads as ${text}. Put it in quotes: "${spelling}" for what you wrote, or "${text}" to keep what earlier deployments have used`,
-      );
-    // An unquoted number may have lost digits: YAML rounds very large numbers, and reads version 1.10 as 1.1.
-    else if (typeof given === "number" && !Number.isSafeInteger(given) && spelling !== text)
-      this.addError(
-        path,
-        `is ${given}, which may not be what was written, because YAML converts unquoted numbers: put it in quotes`,
-      );
+    const reason = describeYamlChange(this.reader.spellingOf?.(path), given, text);
+    if (reason) this.addError(path, reason);
   }
-}
-
-/**
- * Returns whether YAML changed a value while parsing it, for example by reading `012` as 10. Always returns false for
- * text such as `12` or `true`, which YAML never changes: if the file says `12` but the value is 13, the value came from
- * another file (`--config-file`), and is not an error.
- */
-function isChangedByYaml(spelling: string, given: unknown, read: string): boolean {
-  const isPreservedByYaml =
-    String(Number(spelling)) === spelling || spelling === "true" || spelling === "false";
-  const looksConverted =
-    typeof given !== "string" || /^([-+.\de]+|true|false|\d{4}-\d\d-\d\d[T ].*)$/.test(given);
-  return spelling !== read && !isPreservedByYaml && looksConverted;
 }

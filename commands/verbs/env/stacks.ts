@@ -23,7 +23,7 @@ import { describeExcess, encodedBytes, MAX_BYTES, MAX_KIB } from "../../pulumi/c
 import { enterProjectAbove } from "../../pulumi/project-folder";
 import { leavesOf, toConfigFormat } from "../../values/layout";
 import { isParsed, parsedLines } from "../../values/places";
-import { isSecret, mayBePublic } from "../../values/secrecy";
+import { mayBePublic, needsEncryption } from "../../values/secrecy";
 import { Values } from "../../values/values";
 
 /**
@@ -172,7 +172,10 @@ export class ConfiguredStack {
 
     return (
       isInBuildArgument ||
-      !(this.isEncrypted(name) || isSecret(name, variables[name] ?? "", [this.name, ...values.services]))
+      !(
+        this.isEncrypted(name) ||
+        needsEncryption(name, variables[name] ?? "", [this.name, ...values.services])
+      )
     );
   }
 

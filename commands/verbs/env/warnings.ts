@@ -1,5 +1,5 @@
 /** Warns of changes to a password that would lock the application out. */
-import { isOptional } from "../../../components/applications/stack/compose/load/variables";
+import { mayBeSecret } from "../../../components/applications/stack/compose/secrecy";
 import type { Entry, Values } from "../../values/values";
 
 /** A shorter value may occur in another one by chance. */
@@ -9,7 +9,7 @@ const asUrlPassword = (password: string): string => `:${password}@`;
 const valueContains = ({ value = "" }: Entry, text: string): boolean => value.includes(text);
 /** Switches and numbers, as in `AUTH_ENABLED=true`, are equal by chance. */
 const isPassword = (name: string, value: string): boolean =>
-  !isOptional(name) && value.length > "false".length;
+  mayBeSecret(name) && value.length > "false".length;
 
 /**
  * Returns a warning for each changed variable whose old value remains in another variable, or whose new

@@ -18,7 +18,7 @@ import { unreadEnvFileWarnings } from "./review/env-files";
 import { printWarnings, type Review, review } from "./review/review";
 import { unsuitableValues } from "./review/values";
 import { checkSiteFlags, promptForSite, type Site } from "./site/site";
-import { emptyPasswordWarnings } from "./values/passwords";
+import { promptForSamples } from "./values/samples";
 import { promptForValues } from "./values/settings";
 
 interface Cluster {
@@ -59,7 +59,8 @@ export async function promptForAnswers(questions: Questions): Promise<Answers> {
   );
 
   const site = await promptForSite(questions, getApi, reviewed.draft);
-  const { draft, open } = await reviewValues(questions, site, reviewed.open);
+  const withSecrets = await promptForSamples(questions, site.draft, site.open, reviewed.open);
+  const { draft, open } = await reviewValues(questions, { ...site, draft: withSecrets }, reviewed.open);
   const cluster = { clusterName, droplet, site };
   const wanted = wantedBy(readSettings(configOf(cluster)));
   await questions.check(async isRepeated =>
@@ -95,11 +96,7 @@ async function reviewValues(
   if (earlierWarnings.length === 0) return { draft, open: valueWarnings };
 
   // A value that was set meanwhile may have ended an earlier warning.
-  const remaining = [
-    ...review(draft, () => false).open,
-    ...dataLossWarnings(draft),
-    ...emptyPasswordWarnings(draft),
-  ];
+  const remaining = [...review(draft, () => false).open, ...dataLossWarnings(draft)];
   const open = earlierWarnings.filter(suggestion => remaining.map(titleOf).includes(titleOf(suggestion)));
   return { draft, open: [...open, ...valueWarnings] };
 }

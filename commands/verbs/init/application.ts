@@ -18,7 +18,7 @@ import { type Questions, refuse, say } from "./questions";
 import { promptForStages } from "./review/builds";
 import { dataLossWarnings } from "./review/data";
 import { printWarnings, promptForChanges, type Review } from "./review/review";
-import { emptyPasswordWarnings, promptForPasswords } from "./values/passwords";
+import { promptForPasswords } from "./values/passwords";
 import { promptForSigningKeys } from "./values/signing-keys";
 import { promptForVariables } from "./values/variables";
 import { promptForVolumes } from "./volumes";
@@ -65,7 +65,7 @@ export async function promptForApplication(questions: Questions): Promise<Review
     review.open,
   );
   printSelection(draft);
-  return { draft, open: [...review.open, ...dataWarnings, ...emptyPasswordWarnings(draft)] };
+  return { draft, open: [...review.open, ...dataWarnings] };
 }
 
 /**

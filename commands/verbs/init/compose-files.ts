@@ -49,8 +49,11 @@ async function selectFiles(questions: Questions, repositoryFiles: readonly strin
 
   const onlyFile =
     repositoryFiles.length === 1 ? repositoryFiles.find(file => !DEVELOPMENT.test(file)) : undefined;
+  const inFolder = repositoryFiles.find(
+    file => DEFAULT_NAMES.includes(path.basename(file)) && COMPOSE_FOLDER.test(path.dirname(file)),
+  );
   if (repositoryFiles.some(file => file !== defaultFile))
-    return { files: await promptFromList(questions, repositoryFiles, main ?? onlyFile) };
+    return { files: await promptFromList(questions, repositoryFiles, main ?? onlyFile ?? inFolder) };
 
   if (defaultFile) return { files: [defaultFile] };
 

@@ -40,7 +40,9 @@ export const QUEUE_WORKER = word(
 );
 /** Programs that come with a queue, but run no jobs. */
 export const BESIDE_WORKER = word("beat|flower|dashboard|board|monitor|exporter|ui|web");
-export const PROXY = word("nginx|caddy|traefik|haproxy|httpd|envoy|proxy|gateway");
+export const ONE_OFF = word(
+  "migrat\\w*|init\\w*|setup|seed\\w*|bootstrap|install\\w*|prepare|create\\w*|collectstatic|loaddata|fixtures?|import|upgrade|build|once|flyway|liquibase|alembic|certbot|chown|chmod|mkdir|cp|echo|curl|mc",
+);
 export const FRONT = word("front|frontend|client|ui|web|www|site");
 /** Debuggers and live reloading. */
 export const DEBUG_PORTS = [2345, 5005, 5678, 9003, 9229, 9230, 24678, 35729];
@@ -102,8 +104,28 @@ export const NO_PASSWORD = /_AUTH_METHOD=trust$|ALLOW_EMPTY_(ROOT_)?PASSWORD=(ye
 /** Further secrets that a stack usually shares with nobody else. */
 export const INTERNAL_SECRET =
   /(JWT_SECRET|^(DB|DATABASE|POSTGRES|MYSQL|MARIADB|MONGO|REDIS)\w*_PASS(WORD)?)$/;
-/** The variables with which the official images of data stores create a login. */
-export const SERVER_PASSWORD = /^(POSTGRES|MYSQL|MARIADB|MONGO|REDIS|RABBITMQ)\w*_PASS(WORD)?$/;
+/** The words in the names of secrets that the application itself checks. They outrank those of `OUTSIDE_SECRET`. */
+export const OWN_SECRET = word(
+  "salt|pepper|encryption|session|cookie|csrf|admin|superuser|internal|^(api_(key|token|secret)|(access|auth)_token)$|(access|refresh)_token_secret",
+);
+/** The words in the names of secrets that a mail server, a payment provider or another outside service issues. */
+export const OUTSIDE_SECRET = word(
+  [
+    "api_?(key|token|secret)|access_(key|token)|(client|consumer)_(secret|key)|(bot|auth)_token|licen[cs]e",
+    "smtp|imap|e?mail(er)?|oauth2?|oidc|saml|ldap|sso|s3|spaces|r2|(re|h)?captcha|turnstile",
+    "aws|azure|gcp|google|gmail|github|gitlab|apple|microsoft|facebook|twitter|linkedin|discord|slack|telegram",
+    "stripe|paypal|paddle|braintree|razorpay|plaid|shopify|sendgrid|mailgun|mailchimp|postmark|resend|brevo|twilio",
+    "openai|anthropic|gemini|sentry|datadog|new_?relic|algolia|cloudinary|cloudflare|mapbox|maxmind|pusher",
+    "auth0|okta|clerk|firebase|fcm|apns|vapid|dropbox|hubspot|zoom|spotify|rails_master|private_key",
+  ].join("|"),
+);
+/** The variables that list the host names to which an application answers. */
+export const HOST_LIST =
+  /(ALLOWED|TRUSTED|PERMITTED|APP|APPLICATION|RAILS)_?(HOSTS|HOST_?NAMES)$|TRUSTED_DOMAINS$/i;
+export const OWN_ADDRESS =
+  /ORIGINS?$|(^|_)(APP|SITE|PUBLIC|ROOT|EXTERNAL|FRONTEND|AUTH)_(BASE_)?UR[LI]$|^BASE_URL$/i;
+export const LOOPBACK = /^(localhost|127\.0\.0\.1|0\.0\.0\.0)$/;
+export const LISTENING_ADDRESS = word("listen|bind|urls|internal|health\\w*|upstream|proxy|addr|endpoint");
 export const LOCAL_ADDRESS = /\b(localhost|127\.0\.0\.1|host\.docker\.internal)\b|\w\.(test|local)(?![\w.-])/;
 
 /** Service keys that Swarm lacks, and without which an application usually runs. */

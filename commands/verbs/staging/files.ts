@@ -1,15 +1,10 @@
 /** Finds the private files on this machine that production reads, and staging must not. */
 import * as path from "node:path";
 
-import { within } from "../../../components/applications/stack/compose/load/disk";
-import { folderOf, isFile } from "../../../components/applications/stack/compose/load/files";
-import { isLocal } from "../../../components/applications/stack/compose/translate/folder-kinds";
 import { VariableSources } from "../../../components/applications/stack/variable-sources";
 import { isCommitted, isIgnoredByGit } from "../../../components/common/git";
 import type { Values } from "../../values/values";
 import { textOf } from "../init/local-files";
-
-const SECRET_FILE = /key|secret|credential|passw|token|\.(pem|p12|pfx)$/i;
 
 /** Returns the values with a stored copy of each such file. The copy of a file that this machine lacks is empty. */
 export function withPrivateFilesStored(values: Values): Values {
@@ -17,11 +12,8 @@ export function withPrivateFilesStored(values: Values): Values {
   const { variableFiles, disk, file } = merged;
 
   const envFiles = VariableSources.localFiles(sources);
-  const mounted = Object.values(file.services ?? {})
-    .flatMap(({ volumes = [] }) => volumes.filter(isLocal))
-    .map(({ source = "" }) => path.resolve(within(folderOf(sources.files), source)))
-    .filter(source => isFile(source) && (SECRET_FILE.test(path.basename(source)) || isIgnoredByGit(source)));
-  // These include the keys in a mounted folder.
+  const mounted = compose.mountedFiles.filter(isIgnoredByGit);
+  // These are named like keys, or contain a secret variable.
   const uploaded = compose.secretFiles.filter(local => !compose.envFiles.includes(local));
   const secrets = Object.values(file.secrets ?? {}).flatMap(secret => secret.file ?? []);
 
@@ -39,4 +31,11 @@ export function withPrivateFilesStored(values: Values): Values {
     storedFiles: { ...sources.storedFiles, ...Object.fromEntries(copies) },
     envFiles: readsNoFile ? [] : sources.envFiles,
   });
+}
+
+/** Returns the files of the configs that Git ignores, by the configs' names. A config cannot have a stored copy. */
+export function ignoredConfigs({ compose, merged }: Values): [name: string, file: string][] {
+  return Object.entries(merged.file.configs ?? {}).flatMap(([name, { file }]) =>
+    file && name in compose.contents.configs && isIgnoredByGit(file) ? [[name, file]] : [],
+  );
 }

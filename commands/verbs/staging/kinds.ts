@@ -1,12 +1,7 @@
 /** Tells the values that staging may copy from those that it needs its own of. */
-import {
-  isConfidential,
-  NO_SECRET,
-  passwordIn,
-  PUBLIC_NAME,
-  SECRET,
-  SIGNING_KEY,
-} from "../../../components/applications/stack/compose/weak-secrets";
+import { isOrdinaryText } from "../../../components/applications/stack/compose/ordinary-text";
+import { isNamedSecret, passwordIn, secrecyOf } from "../../../components/applications/stack/compose/secrecy";
+import { isSigningKey } from "../../../components/applications/stack/compose/weak-secrets";
 import { hostNamesOf, type ServiceView } from "../init/draft/view";
 import { anyOf, LOCAL_ADDRESS } from "../init/guesses";
 
@@ -27,7 +22,6 @@ export type Kind =
   /** Anything else that may be secret, or may lead to production. A random value cannot replace it. */
   | "other";
 
-const FURTHER_SECRET = /(PW|_PIN|^PIN|PASSPHRASE|PEPPER|CREDENTIALS?|SECRETS|KEYS|BASIC_AUTH)$/i;
 const DATA_STORE_ADDRESS = anyOf(
   /(DATABASE|DB|PG|POSTGRES|MYSQL|MARIADB|MONGO|REDIS|VALKEY|MEMCACHED?)\w*(UR[IL]|HOST|SERVER|ADDR|DSN)/,
   /(BROKER|AMQP|RABBITMQ|KAFKA|QUEUE|CACHE|SEARCH|ELASTIC|MEILI)\w*(UR[IL]|HOST|SERVER|ADDR|DSN)/,
@@ -37,18 +31,6 @@ const DATA_STORE_ADDRESS = anyOf(
 const RECEIVER = /WEBHOOK|(^|_)PING|HEARTBEAT|ALERT|NOTIFY|DSN/;
 const RECEIVER_URL = /\/\/(hc-ping\.com|hooks\.[\w.-]+)\/|\/webhooks\/\d/;
 const PRIVATE_HOST = /^(10\.\d+|192\.168|172\.(1[6-9]|2\d|3[01]))\.\d+\.\d+$|\.db\.ondigitalocean\.com$/;
-const WORD = anyOf(
-  /^([A-Za-z][a-z]{0,14}|[A-Z]{1,12})\d{0,4}$/,
-  /^[a-z]*([A-Z][a-z]{1,12}){2,4}$/,
-  /^\d{1,10}[A-Za-z]{0,3}$/,
-  /^(\w{1,4}|[a-z\d]{1,7})$/,
-);
-
-export const isSecretName = (name: string): boolean => SECRET.test(name) || FURTHER_SECRET.test(name);
-
-/** Returns whether a text has only words and small numbers, unlike a key or a token. */
-export const isReadable = (text: string): boolean =>
-  (text.match(/[a-z\d]+/gi) ?? []).every(word => WORD.test(word));
 
 /** Returns the host in a URL, a connection string or a plain address. */
 function hostIn(value: string): string | undefined {
@@ -88,20 +70,22 @@ export class Kinds {
       if (hasOtherProtocol || hasLogin || isReceiver) return "other";
     }
 
-    const isSwitchOrPath = NO_SECRET.test(value) && isReadable(value);
-    if (isSwitchOrPath || (!isPrivate && PUBLIC_NAME.test(name))) return "harmless";
-    if (SIGNING_KEY.test(name) || name === "APP_KEY") return "signing-key";
-    if (/BUCKET(_NAME)?$/.test(name) && !this.services.some(({ software }) => software === "minio"))
+    if (isSigningKey(name, value) && value !== "") return "signing-key";
+    if (/BUCKET(_NAME)?$/.test(name) && value && !this.services.some(({ software }) => software === "minio"))
       return "other";
 
+    // Staging generates the password of the stack's own service.
     const password = this.ownPasswordIn(value);
-    const rest = password ? value.replace(password, "") : value;
-    // A committed `SORT_KEY=name` is no secret.
-    const isSecret = isSecretName(name) && (isPrivate || !name.endsWith("KEY"));
-    if (isSecret || (password === undefined && isConfidential(name, value)))
-      // A random key would not open the application's credentials, and so keep it from starting.
+    const rest = password ? value.replace(password, "${PASSWORD}") : value;
+    const secrecy = secrecyOf(written, rest);
+    // A key for browsers leads to production's account.
+    if (secrecy === "public") return isPrivate && !isOrdinaryText(value) ? "other" : "harmless";
+    if (secrecy !== "secret") return "harmless";
+
+    // A random key would not open the application's credentials, and so keep it from starting.
+    if (isNamedSecret(written, rest))
       return name === "RAILS_MASTER_KEY" || value.includes("\n") ? "other" : "secret";
-    return isPrivate && !isReadable(rest) ? "other" : "harmless";
+    return isPrivate || (password === undefined && passwordIn(value) !== undefined) ? "other" : "harmless";
   }
 
   private outsideHostIn(value: string): string | undefined {

@@ -1,6 +1,10 @@
 /** Asks for the secrets outside the stacks' values, such as the API token and the passwords of registries. */
+import {
+  isForBrowsers,
+  isSecretName,
+  passwordIn,
+} from "../../../components/applications/stack/compose/secrecy";
 import { isTree, type Tree, treeOf } from "../../../components/applications/stack/compose/tree";
-import { passwordIn, SECRET } from "../../../components/applications/stack/compose/weak-secrets";
 import { pathBelow } from "../../pulumi/config-path";
 import { tokenVariable } from "../init/droplet";
 import { type Questions, warn } from "../init/questions";
@@ -22,9 +26,10 @@ export async function promptForLogins(
   const omitted: string[] = [];
 
   async function replace(value: unknown, at: string): Promise<unknown> {
+    const key = /([\w-]+)\W*$/.exec(at)?.[1] ?? "";
     const isLogin =
       typeof value === "string" &&
-      (SECRET.test(at.replace(/"]$/, "")) ||
+      ((isSecretName(key) && !isForBrowsers(key)) ||
         at.endsWith(".dockerConfig") ||
         (at.includes(".logOptions") && passwordIn(value) !== undefined));
     if (value instanceof Secret || isLogin) {
@@ -44,8 +49,8 @@ export async function promptForLogins(
     if (!isTree(value)) return value;
 
     const tree: Tree = {};
-    for (const [key, part] of Object.entries(value))
-      tree[key] = await replace(part, at ? pathBelow(at, key) : key);
+    for (const [name, part] of Object.entries(value))
+      tree[name] = await replace(part, at ? pathBelow(at, name) : name);
     // No container would start with a log driver that lacks its login.
     const lacksLogin = Object.values(treeOf(tree.logOptions)).includes(undefined);
     return lacksLogin ? { ...tree, logDriver: undefined, logOptions: undefined } : tree;

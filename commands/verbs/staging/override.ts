@@ -1,10 +1,10 @@
 /** Writes the compose file that replaces what the application's own compose files say about production. */
 import { uninterpolated } from "../../../components/applications/stack/compose/load/uninterpolated";
+import { isOrdinaryText } from "../../../components/applications/stack/compose/ordinary-text";
 import { isTree, mapValues, type Tree, treeOf } from "../../../components/applications/stack/compose/tree";
 import type { Values } from "../../values/values";
 import { reference } from "../init/draft/assign";
 import { inline, literal } from "../init/draft/override";
-import { isReadable } from "./kinds";
 import { answerVariable, type Replacements } from "./replacements";
 
 /** The keys of a service that may name production, or contain a secret. values.ts handles `environment`. */
@@ -31,8 +31,15 @@ export interface Override {
 /** Each leaf is the YAML of a value. */
 type Edits = Tree;
 
-/** Returns the override for a stack that already has staging's values. */
-export function overrideFor({ sources }: Values, replacements: Replacements): Override {
+/**
+ * Returns the override for a stack that already has staging's values.
+ * @param configs - The declarations that replace those of production's configs.
+ */
+export function overrideFor(
+  { sources }: Values,
+  replacements: Replacements,
+  configs: Readonly<Record<string, object>>,
+): Override {
   const tree = uninterpolated(sources);
   const edits: Edits = {};
   const variables: Record<string, string> = {};
@@ -45,7 +52,7 @@ export function overrideFor({ sources }: Values, replacements: Replacements): Ov
       ({ value, origin }) =>
         value &&
         text.includes(value) &&
-        (origin !== "given" || !isReadable(value) || !replacements.rename(old).includes(value)),
+        (origin !== "given" || !isOrdinaryText(value) || !replacements.rename(old).includes(value)),
     );
     for (const { name, value } of secrets) variables[answerVariable(name)] = value;
     return secrets.reduce(
@@ -78,6 +85,8 @@ export function overrideFor({ sources }: Values, replacements: Replacements): Ov
     for (const key of [...TEMPLATES, ...RESOLVED])
       rewrite(["services", name, ...key.split(".")], RESOLVED.includes(key));
   for (const name of Object.keys(treeOf(tree.configs))) rewrite(["configs", name, "content"], true);
+  for (const [name, declaration] of Object.entries(configs))
+    set(edits, ["configs", name], `!override ${JSON.stringify(declaration)}`);
 
   for (const [name, volume] of Object.entries(treeOf(tree.volumes)))
     if (isOutsideCluster(treeOf(volume))) {

@@ -6,10 +6,12 @@ import { isPair, isScalar, parseDocument, visit } from "yaml";
 import { isTree, mapValues, type Tree, treeOf } from "../../../components/applications/stack/compose/tree";
 import { projectFile } from "../../../components/common/pulumi-stacks";
 import { readText } from "../../../components/common/text";
+import { describeYamlChange } from "../../../components/common/yaml-changes";
 import { decodeValue, type Settings } from "../../../components/program/settings";
 import { DEFAULT_CLUSTER_NAME, KEYS } from "../../../components/program/table";
 import type { Source } from "../../pulumi/cli";
 import { ConfigFile } from "../../pulumi/config-file";
+import { pathBelow } from "../../pulumi/config-path";
 import { enterProjectAbove } from "../../pulumi/project-folder";
 import { settingsOf } from "../../pulumi/settings";
 import type { Values } from "../../values/values";
@@ -71,6 +73,12 @@ export async function readProduction(source: Source): Promise<Production> {
     );
 
   const all = treeOf(entry?.value);
+  const errors = convertedValues(config.stacks, all, "stacks");
+  if (errors.length > 0)
+    refuse(
+      `nothing was created. Fix ${path.basename(file)} first:${errors.map(line => `\n  - ${line}`).join("")}`,
+    );
+
   const stacks = new Map(
     Object.keys(all).map(name => [
       name,
@@ -83,6 +91,19 @@ export async function readProduction(source: Source): Promise<Production> {
   const provider = saved.secretsprovider ?? (saved.encryptionsalt ? "passphrase" : undefined);
   const secretsProvider = typeof provider === "string" ? provider : undefined;
   return { stack, file, project, clusterName, config, settings, stacks, secretsProvider };
+}
+
+/** Returns the errors that a preview gives for the values that YAML has converted. */
+function convertedValues(saved: unknown, read: unknown, at: string): string[] {
+  if (saved instanceof Secret) return [];
+  if (isTree(saved))
+    return Object.entries(saved).flatMap(([key, part]) =>
+      convertedValues(part, treeOf(read)[key], pathBelow(at, key)),
+    );
+
+  const isValue = typeof read === "string" || typeof read === "number" || typeof read === "boolean";
+  const reason = typeof saved === "string" && isValue && describeYamlChange(saved, read, String(read));
+  return reason ? [`${at}: ${reason}`] : [];
 }
 
 /** Parses a file of Pulumi. A value such as `1.10` keeps its spelling. */

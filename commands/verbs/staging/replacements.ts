@@ -1,10 +1,11 @@
 /** Generates or asks for staging's own values. Whatever is equal in production stays equal in staging. */
+import { isOrdinaryText } from "../../../components/applications/stack/compose/ordinary-text";
 import { readFileOrStdin } from "../../pulumi/cli";
 import { type Question, type Questions, refuse } from "../init/questions";
 import { hasPassword, replacePassword } from "../init/review/password-text";
 import { PASSWORD_BYTES } from "../init/review/passwords";
 import { randomKeyFor, randomSecret } from "../init/review/secrets";
-import { isReadable, type Kind, type Setting } from "./kinds";
+import type { Kind, Setting } from "./kinds";
 
 const RANDOM = "random";
 export const NONE = "none";
@@ -57,7 +58,7 @@ export class Replacements {
   /** Returns staging's value for a setting that is not harmless. */
   public async replace({ name, value: old }: Setting, kind: Exclude<Kind, "harmless">): Promise<string> {
     if (kind === "data-store") this.addresses.add(old);
-    const isWord = kind === "other" && isReadable(old);
+    const isWord = kind === "other" && isOrdinaryText(old);
     const known = isWord ? this.byName : this.byOldValue;
     const key = isWord ? `${name}=${old}` : old;
 
@@ -72,18 +73,25 @@ export class Replacements {
 
   /** Returns the text of staging's own copy of a secret file. */
   public async replaceFile(file: string, old: string): Promise<string> {
-    const value = await this.questions.prompt({
+    const { text } = await this.promptForFile(file, old);
+    // Swarm refuses an empty secret.
+    return text || "\n";
+  }
+
+  /** Returns the path and the text of staging's file in place of one of production's. Both are empty if it gets none. */
+  public async promptForFile(file: string, old: string): Promise<{ file: string; text: string }> {
+    const answer = await this.questions.prompt({
       text: `Path of a file in place of ${file}`,
       variable: answerVariable(file),
       byDefault: NONE,
       async parse(typed) {
         const text = typed === NONE ? "" : await readFileOrStdin(typed);
-        return text !== "" && text.trim() === old.trim() ? refuse("that is production's file") : text;
+        if (text !== "" && text.trim() === old.trim()) refuse("that is production's file");
+        return { file: text && typed, text };
       },
     });
-    this.byName.set(file, { name: file, value, origin: value ? "given" : "empty" });
-    // Swarm refuses an empty secret.
-    return value || "\n";
+    this.byName.set(file, { name: file, value: answer.text, origin: answer.text ? "given" : "empty" });
+    return answer;
   }
 
   /** Returns a text with staging's secrets and names in place of production's. */
@@ -117,7 +125,7 @@ export class Replacements {
 
   /** Returns whether every occurrence of one of production's values is that value. */
   private isDistinct(old: string): boolean {
-    return this.addresses.has(old) || (old.length >= MIN_DISTINCT_LENGTH && !isReadable(old));
+    return this.addresses.has(old) || (old.length >= MIN_DISTINCT_LENGTH && !isOrdinaryText(old));
   }
 
   private prompt(name: string, old: string, kind: Kind): Promise<Replacement> {

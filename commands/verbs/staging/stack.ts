@@ -1,14 +1,17 @@
 /** Makes staging's version of one Docker stack. */
 import { existsSync } from "node:fs";
+import * as path from "node:path";
 
+import { folderOf } from "../../../components/applications/stack/compose/load/files";
+import { isForBrowsers } from "../../../components/applications/stack/compose/secrecy";
 import { listOf, mapValues, type Tree } from "../../../components/applications/stack/compose/tree";
 import { readText } from "../../../components/common/text";
 import { toConfigFormat, withSingleDefinitions } from "../../values/layout";
-import { BUILD_VARIABLE } from "../../values/secrecy";
 import type { Values } from "../../values/values";
 import { errorLines } from "../env/stacks";
+import { textOf } from "../init/local-files";
 import { refuse, warn } from "../init/questions";
-import { withPrivateFilesStored } from "./files";
+import { ignoredConfigs, withPrivateFilesStored } from "./files";
 import { type Hosts, hostsOf } from "./names";
 import { overrideFor } from "./override";
 import { Secret } from "./production";
@@ -42,7 +45,7 @@ export async function stagingStack(
 ): Promise<StagingStack> {
   const maker = new StagingValues(withPrivateFilesStored(production), replacements, [...hosts].flat());
   const own = await maker.make();
-  const { text, variables, omitted } = overrideFor(own, replacements);
+  const { text, variables, omitted } = overrideFor(own, replacements, await ownConfigs(own, replacements));
 
   const { sources, merged } = own;
   const values = withSingleDefinitions(
@@ -66,8 +69,25 @@ export async function stagingStack(
     },
     files,
     omitted,
-    copied: [...maker.copied],
+    copied: [...maker.copied].filter(name => isUnchanged(name, production, values)),
   };
+}
+
+/** A value may refer to a variable that staging has replaced. */
+const isUnchanged = (name: string, production: Values, staging: Values): boolean =>
+  production.named(name).every(entry => (staging.find(entry) ?? entry).value === entry.value);
+
+/** Prompts for staging's version of each config that Git ignores, and returns the configs' declarations. */
+async function ownConfigs(values: Values, replacements: Replacements): Promise<Record<string, object>> {
+  const declarations: Record<string, object> = {};
+  for (const [name, local] of ignoredConfigs(values)) {
+    const { file } = await replacements.promptForFile(path.relative(".", local), textOf(local));
+    // Swarm refuses an empty config.
+    declarations[name] = file
+      ? { file: path.relative(folderOf(values.sources.files), file) }
+      : { content: "\n" };
+  }
+  return declarations;
 }
 
 /** Returns a name under which a text overwrites nothing. An earlier run may have left the same text. */
@@ -110,7 +130,7 @@ function valueSettingsOf(values: Values, production: Values, replacements: Repla
     const old = production.sources.variables[name];
     if (value === "") return false;
     if (old !== undefined && production.sources.secrets?.includes(old)) return true;
-    return replacements.withoutNewValues(value) !== value && !BUILD_VARIABLE.test(name);
+    return replacements.withoutNewValues(value) !== value && !isForBrowsers(name);
   };
 
   const trees = {

@@ -4,16 +4,17 @@ import { unescape } from "node:querystring";
 
 import { linesIn, unquoted } from "../../../components/applications/stack/compose/load/env-lines";
 import { referencedNames } from "../../../components/applications/stack/compose/load/variables";
+import { isSecretName } from "../../../components/applications/stack/compose/secrecy";
 import { getOwnProperty } from "../../../components/applications/stack/compose/tree";
+import { SERVER_PASSWORD } from "../../../components/applications/stack/compose/weak-secrets";
 import { isMounted, isParsed, isRaw, parsedLines, withLine, withValueAt } from "../../values/places";
 import type { Values } from "../../values/values";
 import { readView, type ServiceView } from "../init/draft/view";
-import { SERVER_PASSWORD } from "../init/guesses";
 import { textOf } from "../init/local-files";
 import { warn } from "../init/questions";
 import { hasPassword } from "../init/review/password-text";
 import { isApplication, isDataStore } from "../init/site/fronts";
-import { isSecretName, Kinds, type Setting } from "./kinds";
+import { Kinds, type Setting } from "./kinds";
 import type { Replacements } from "./replacements";
 
 const REFERENCE = /(?<![$\\])\$(\{\w+\}|[A-Z_][A-Z\d_]*\b)/g;

@@ -16,9 +16,11 @@ export interface Hazard extends ValidationError {
   readonly subject: string;
   /** Set if the user has consented, and should still be reminded. Such a hazard is only a warning. */
   readonly isAllowed?: boolean;
+  /** LEGACY: set if version 0.13.0 may not have recognized the hazard, and so may have deployed it without a record. */
+  readonly isNewlyKnown?: boolean;
   /**
-   * LEGACY: returns whether the hazard was in a deployment by version 0.12.0 or earlier, which recorded no hazards. By
-   * default, that is assumed if the deployment had the service.
+   * LEGACY: returns whether the hazard was in a deployment whose version could not record it. Versions up to 0.12.0
+   * recorded no hazards. By default, that is assumed if the deployment had the service.
    */
   readonly wasIn?: (deployed: DeployedBefore) => boolean;
   /** Returns whether the hazard is only a warning, given the services of the last successful deployment. */
@@ -35,6 +37,9 @@ export interface DeployedBefore {
   hasSameSetting(key: string): boolean;
   hasSameVariable(name: string): boolean;
 }
+
+/** This entry in a deployment's list of hazards says that the list includes those that are `isNewlyKnown`. */
+export const COMPLETE_LIST = "rules 2";
 
 /** Returns each message once. Several services may share a hazard. */
 export const messagesOf = (hazards: readonly Hazard[]): ValidationError[] => [

@@ -11,13 +11,22 @@ import type { ServiceSnapshot, Snapshot, StackHistory } from "../../last-state/s
 import type { Compose } from "./compose/compose";
 import { getOwnProperty, treeOf } from "./compose/tree";
 import type { StackContext } from "./context";
-import { type Hazard, messagesOf, warningsOf } from "./hazard";
+import { COMPLETE_LIST, type Hazard, messagesOf, warningsOf } from "./hazard";
 import { liveRelease } from "./preview/live";
 import { baselineOf, changedKeys, hasNeverBegun, snapshotOf } from "./preview/snapshot";
 import { isRecovered } from "./recovery";
 import { isRestored, restoreAdvice } from "./restored";
 
 const idOf = ({ rule, service = "", subject }: Hazard): string => `${rule} ${service} ${subject}`;
+
+/** LEGACY: this entry in `earlier_hazards` says that one of those deployments had no `COMPLETE_LIST`. */
+const INCOMPLETE_LIST = "rules 1";
+
+/** Returns whether a deployment's list has a hazard, or `undefined` if its version could not record that hazard. */
+function isListed(hazard: Hazard, list?: readonly string[]): boolean | undefined {
+  if (list?.includes(idOf(hazard))) return true;
+  return list && (!hazard.isNewlyKnown || list.includes(COMPLETE_LIST)) ? false : undefined;
+}
 
 /** What a deployment records about hazards. */
 export type HazardRecord = Pick<Snapshot, "hazards" | "earlier_hazards">;
@@ -45,9 +54,12 @@ export async function refuseNewHazards(
 
   for (const warning of warningsOf(hazards)) void log.warn(warning, context.parent);
   const { hazards: last, earlier_hazards: earlier } = baselineOf(history)?.before ?? {};
+  const lastIds = last?.includes(COMPLETE_LIST)
+    ? last.filter(id => id !== COMPLETE_LIST)
+    : last && [...last, INCOMPLETE_LIST];
   return {
-    hazards: [...new Set(hazards.map(idOf))].sort(),
-    earlier_hazards: last && earlier && [...new Set([...last, ...earlier])].sort(),
+    hazards: [...new Set([...hazards.map(idOf), COMPLETE_LIST])].sort(),
+    earlier_hazards: lastIds && earlier && [...new Set([...lastIds, ...earlier])].sort(),
   };
 }
 
@@ -55,17 +67,24 @@ export async function refuseNewHazards(
 function isReverted(hazard: Hazard, { file, contents }: Compose, history: StackHistory): boolean {
   const previous = history.hasSucceeded ? history.savedMounts?.attempts?.before : undefined;
   if (!previous) return false;
-  if (previous.hazards) return previous.hazards.includes(idOf(hazard));
 
-  // LEGACY: that release has recorded no hazards, but the same services have the same hazards.
-  return changedKeys(previous.services, snapshotOf({ compose: file, contents }).services).length === 0;
+  // LEGACY: that release may not have recorded the hazard, but the same services have the same hazards.
+  return (
+    isListed(hazard, previous.hazards) ??
+    changedKeys(previous.services, snapshotOf({ compose: file, contents }).services).length === 0
+  );
 }
 
 /** Leaves out the hazards that a `rollback` has brought back, so that the user can revert the faulty commit. */
 async function withoutRolledBack(hazards: Hazard[], { name, history }: StackContext): Promise<Hazard[]> {
   const last = await history;
   const earlier = baselineOf(last)?.before.earlier_hazards;
-  const neverRan = hazards.filter(hazard => earlier && !earlier.includes(idOf(hazard)));
+  const neverRan = hazards.filter(
+    hazard =>
+      earlier &&
+      !earlier.includes(idOf(hazard)) &&
+      !(hazard.isNewlyKnown && earlier.includes(INCOMPLETE_LIST)),
+  );
   if (neverRan.length === hazards.length) return hazards;
 
   const live = await liveRelease(name, last.login, Promise.resolve());
@@ -77,10 +96,10 @@ function alreadyRuns(hazard: Hazard, compose: Compose, history: StackHistory): b
   // If the state does not tell what runs, a refusal could block a hotfix or a recovery.
   if (!before || accepted?.includes(idOf(hazard))) return true;
   if (hazard.isHarmlessAfter?.(Object.keys(before.services))) return true;
-  return before.hazards?.includes(idOf(hazard)) ?? ranUnrecorded(hazard, compose, before, history);
+  return isListed(hazard, before.hazards) ?? ranUnrecorded(hazard, compose, before, history);
 }
 
-/** LEGACY: returns whether a hazard was in the deployment `before`, whose version of this package recorded no hazards. */
+/** LEGACY: returns whether a hazard was in the deployment `before`, whose version of this package could not record it. */
 function ranUnrecorded(
   { service, wasIn = () => true }: Hazard,
   { file, contents }: Compose,

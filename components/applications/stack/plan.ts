@@ -14,6 +14,7 @@ import type { Upload } from "./build/upload";
 import { type Compose, inspectCompose, readCompose, type Sources } from "./compose/compose";
 import { folderOf } from "./compose/load/files";
 import { HIDDEN } from "./compose/load/variables";
+import { isSecret } from "./compose/secrecy";
 import { isRoutedUrl } from "./compose/translate/routes";
 import { mapValues } from "./compose/tree";
 import type { StackContext } from "./context";
@@ -36,7 +37,7 @@ interface RealStack extends Compose {
   readonly imageSources: Record<string, string>;
   readonly origin: Origin;
   readonly hazardRecord: HazardRecord;
-  /** The warnings about sample signing keys, which `status` repeats. */
+  /** The warnings about sample secrets, which `status` repeats. */
   readonly sampleKeys: string[];
   readonly envSources: EnvSource[];
 }
@@ -125,6 +126,7 @@ export function planOf(context: StackContext): Plan {
     const masked = secret.length > 0 ? readCompose({ ...requested, variables, secrets }) : real;
     const envSources = merged ? envSourcesOf(merged) : [];
     const passwords = real.passwords.map(([, value]) => value);
+    const secretEntries = real.envEntries.filter(([key, value]) => isSecret(key, value));
     const origin = originOf(folderOf(given.files));
     const building = repository !== undefined && {
       errorPrefix,
@@ -134,7 +136,7 @@ export function planOf(context: StackContext): Plan {
       redeploy,
       commit: origin.commit,
       isNew: last.isNew,
-      secrets: [...secrets, ...passwords],
+      secrets: [...secrets, ...passwords, ...secretEntries.map(([, value]) => value)],
       masked: masked.builds,
       deployed,
       parent,

@@ -1,4 +1,4 @@
-/** Finds the signing keys that others know, and with which a stack would serve the public. */
+/** Finds the sample secrets, and the signing keys that others know, with which a stack would serve the public. */
 import * as path from "node:path";
 
 import { committedTextOf, isIgnoredByGit } from "../../common/git";
@@ -10,16 +10,25 @@ import { isEnvFile } from "./compose/load/env-file";
 import { lenientEntries } from "./compose/load/env-lines";
 import { folderOf } from "./compose/load/files";
 import { unlessUnreadable } from "./compose/translate/folders";
+import { isRouted, PROXY_SOFTWARE } from "./compose/translate/routes";
 import { buildFor } from "./compose/translate/source-mounts";
 import { getOwnProperty, listOf, type Tree, treeOf } from "./compose/tree";
-import { isKnownToOthers, keyBytesFor, samplesIn, SIGNING_KEY } from "./compose/weak-secrets";
+import {
+  isKnownToOthers,
+  isSampleSecret,
+  isSigningKey,
+  keyBytesFor,
+  samplesIn,
+  SERVER_PASSWORD,
+} from "./compose/weak-secrets";
 import type { Hazard } from "./hazard";
 import { portsOf } from "./ports";
 
-/** A signing key, with the services that have the same value under this name. */
+/** A secret, with the services that have the same value under this name. */
 interface Key {
   readonly name: string;
   readonly value: string;
+  readonly isSigning: boolean;
   readonly services: string[];
 }
 
@@ -38,15 +47,20 @@ export function sampleKeyHazards(
 
   const texts = publicTextsOf(sources, compose, merged);
   return keys.flatMap(key => {
-    const { name, value } = key;
+    const { name, value, isSigning } = key;
     const [file] = [...texts].find(([, text]) => text.includes(value)) ?? [];
-    if (!isKnownToOthers(value, file && texts.get(file))) return [];
+    if (isSigning && !isKnownToOthers(value, file && texts.get(file))) return [];
 
-    const services = exposedAmong(key.services, compose, merged, open);
+    const services = exposedAmong(key, compose, merged, open);
     const isAllowed = isChosen(key, sources);
-    const origin = file ? `is in ${path.relative(folderOf(sources.files), file)}` : "is a sample";
-    const consent = `. To keep this key, also give it to the stack as the secret \`${sources.settingPrefix ?? ""}variables.${name}\``;
-    const reason = `the value of ${name} ${origin}, so others can forge logins. ${howToReplace(key, sources, compose)}, which logs all users out${isAllowed ? "" : consent}`;
+    const origin =
+      file && isSigning ? `is in ${path.relative(folderOf(sources.files), file)}` : "is a sample";
+    const consent = `. To keep this ${isSigning ? "key" : "value"}, also give it to the stack as the secret \`${sources.settingPrefix ?? ""}variables.${name}\``;
+    const replace = howToReplace(key, sources, compose);
+    const advice = isSigning
+      ? `others can forge logins. ${replace}, which logs all users out`
+      : `others can guess it. ${replace}. If a database or an outside service checks the value, change it there too`;
+    const reason = `the value of ${name} ${origin}, so ${advice}${isAllowed ? "" : consent}`;
 
     return services.map(service => ({
       rule: "sample-key",
@@ -55,6 +69,7 @@ export function sampleKeyHazards(
       path: services.map(other => `services.${other}`).join(", "),
       reason,
       isAllowed,
+      isNewlyKnown: true,
       wasIn: deployed => {
         const wasInternal = deployed.definition && !isPublic(deployed.definition, open);
         const isOpened = wasInternal && isPublic(treeOf(compose.file.services[service]), open);
@@ -70,28 +85,40 @@ function isChosen({ name, value }: Key, { variables, secrets = [], environment =
   return given.some(values => getOwnProperty(values, name) === value);
 }
 
-function howToReplace({ name, value, services }: Key, { settingPrefix }: Sources, { file }: Compose): string {
+function howToReplace(
+  { name, value, isSigning, services }: Key,
+  { settingPrefix }: Sources,
+  { file }: Compose,
+): string {
   if (!settingPrefix)
-    return `Set ${name} to a random key in the stack's \`environment\` of ${services.join(", ")}`;
+    return `Set ${name} to a ${isSigning ? "random key" : "real secret"} in the stack's \`environment\` of ${services.join(", ")}`;
 
   // `env set` does not see the variables of an image.
   const isListed = services.every(service => name in treeOf(file.services[service]?.environment));
   const flags = isListed ? "" : services.map(service => ` --service ${service}`).join("");
-  return `Set a random key with \`openssl rand -hex ${keyBytesFor(name, value)} | digitalocean-swarm env set ${name}${flags}\``;
+  const command = `digitalocean-swarm env set ${name}${flags}`;
+  return isSigning
+    ? `Set a random key with \`openssl rand -hex ${keyBytesFor(name, value)} | ${command}\``
+    : `Set a real secret with \`${command}\``;
 }
 
+/** Returns the signing keys, and the other secrets that are samples. */
 function keysOf(compose: Compose, merged: Merged): Key[] {
-  const keys = new Map<string, Key>();
-  for (const service of Object.keys(compose.file.services))
-    for (const [name, value] of variablesOf(service, compose, merged)) {
-      // Laravel's key has this prefix. Other applications have a public ID under the same name.
-      const isKey = SIGNING_KEY.test(name) || (name === "APP_KEY" && value.startsWith("base64:"));
-      if (!isKey) continue;
+  const variables = Object.keys(compose.file.services).flatMap(service =>
+    [...variablesOf(service, compose, merged)].map(([name, value]) => ({ service, name, value })),
+  );
+  const serverPasswords = variables.filter(({ name }) => SERVER_PASSWORD.test(name));
 
-      const key = keys.get(`${name}=${value}`) ?? { name, value, services: [] };
-      key.services.push(service);
-      keys.set(`${name}=${value}`, key);
-    }
+  const keys = new Map<string, Key>();
+  for (const { service, name, value } of variables) {
+    const isSigning = isSigningKey(name, value);
+    const isInternal = serverPasswords.some(other => other.value === value && other.service !== service);
+    if (!isSigning && !isSampleSecret(name, value, isInternal)) continue;
+
+    const key = keys.get(`${name}=${value}`) ?? { name, value, isSigning, services: [] };
+    key.services.push(service);
+    keys.set(`${name}=${value}`, key);
+  }
   return [...keys.values()];
 }
 
@@ -141,9 +168,10 @@ function publicTextsOf({ files }: Sources, compose: Compose, { disk }: Merged): 
 /**
  * Returns those of a key's services that the public reaches directly. If there are none, returns those that are one
  * step further, such as an application behind its own nginx, and so on.
+ * A forged token passes through any service, but a guessed password only through a proxy.
  */
 function exposedAmong(
-  services: readonly string[],
+  { services, isSigning }: Key,
   compose: Compose,
   merged: Merged,
   open?: OpenPortsOutput,
@@ -156,14 +184,21 @@ function exposedAmong(
     if (exposed.length > 0) return exposed;
 
     count = reached.size;
-    const words = new Set([...reached].flatMap(name => hostsNamedBy(name, compose, merged)));
+    const passing = [...reached].filter(name => isSigning || isProxy(name, compose, merged));
+    const words = new Set(passing.flatMap(name => hostsNamedBy(name, compose, merged)));
     for (const name of all) if (words.has(name)) reached.add(name);
   }
   return [];
 }
 
+function isProxy(name: string, compose: Compose, { file }: Merged): boolean {
+  const build = buildFor(name, file, compose.builds);
+  const image = build ? imageOf(build).base : getOwnProperty(file.services, name)?.image;
+  return PROXY_SOFTWARE.test(path.basename(image ?? ""));
+}
+
 function isPublic(service: Tree, open?: OpenPortsOutput): boolean {
-  if (treeOf(treeOf(service.deploy).labels)["traefik.enable"] === "true") return true;
+  if (isRouted(treeOf(treeOf(service.deploy).labels))) return true;
   return portsOf(service).some(
     ({ published, protocol = "tcp" }) =>
       !open || (published && accessTo(published, protocol, open) === "all"),

@@ -5,6 +5,7 @@ import * as path from "node:path";
 
 import { SwarmCluster, type SwarmClusterArgs, SwarmStack, type SwarmStackArgs } from "../../../components";
 import * as buildx from "../../../components/applications/stack/build/buildx";
+import { COMPLETE_LIST } from "../../../components/applications/stack/hazard";
 import * as errors from "../../../components/common/errors";
 import { commitAll, gitIn } from "../../checkout";
 import { CLUSTER, ONE_NODE } from "./cluster";
@@ -104,9 +105,24 @@ export function unrecorded(run: Recording): Recording {
         ["hazards", "earlier_hazards", "accepted", "env_sources"].includes(key) ? undefined : value,
       ),
     );
+  return withInputs(run, strip);
+}
+
+/** Returns the state as version 0.13.0 leaves it, which has recognized none of the run's hazards. */
+export function withFormerRules(run: Recording): Recording {
+  const strip = (stdin: string) =>
+    JSON.stringify(
+      JSON.parse(stdin, (_, value: unknown) =>
+        Array.isArray(value) && value.includes(COMPLETE_LIST) ? [] : value,
+      ),
+    );
+  return withInputs(run, strip);
+}
+
+function withInputs(run: Recording, change: (stdin: string) => string): Recording {
   const state = Object.entries(run.state).map(([urn, { outputs }]) =>
     /-stack-(deploy|mounts)$/.test(urn)
-      ? ([urn, { outputs: { ...outputs, stdin: strip(String(outputs.stdin)) } }] as const)
+      ? ([urn, { outputs: { ...outputs, stdin: change(String(outputs.stdin)) } }] as const)
       : ([urn, { outputs }] as const),
   );
   return { ...run, state: Object.fromEntries(state) };

@@ -5,13 +5,12 @@ import { isNamedLikeData } from "../../../../components/applications/stack/compo
 import { isInside } from "../../../../components/applications/stack/compose/translate/folders";
 import type { Draft } from "../draft/draft";
 import { settingsOf } from "../draft/settings";
-import { type Change, namesOf, type Suggestion } from "../draft/suggestion";
+import type { Change, Suggestion } from "../draft/suggestion";
 import { contentsOf, namesHost, type ServiceView } from "../draft/view";
 import { volumeKeys } from "../draft/volume-keys";
 import { CACHE, DISPOSABLE_FOLDER, NOT_ONLY_CACHE, QUEUE_WORKER } from "../guesses";
-import { isDataStore, publishedPortsOf } from "../site/fronts";
+import { isDataStore } from "../site/fronts";
 import { startScriptOf } from "./commands";
-import { isMadePublic } from "./services";
 
 const IGNORE_FILES_LABEL = "digitalocean-swarm.ignore-files";
 const REDIS = /^(redis|valkey|redis-stack(-server)?)$/;
@@ -58,39 +57,6 @@ export function* dataStoreFiles(draft: Draft): Generator<Suggestion> {
       );
   }
 }
-
-/** Suggests `dnsrr` for the data stores that publish no port in the routing mesh, which needs a virtual IP. */
-export function* directAddresses(draft: Draft): Generator<Suggestion> {
-  const servers = draft.view.services.filter(
-    service =>
-      service.keys[0] !== "jobs" &&
-      runsServer(service) &&
-      !service.declared.deploy?.endpoint_mode &&
-      !isMadePublic(service, draft) &&
-      !isBehindProxy(service, draft) &&
-      publishedPortsOf(service, draft.view).every(({ mode }) => mode === "host"),
-  );
-  if (servers.length === 0) return;
-
-  yield {
-    where: namesOf(servers),
-    what: "the swarm would drop connections that have been idle for 15 minutes",
-    fix: "Set `endpoint_mode: dnsrr`",
-    changes: servers.map(({ keys }) => ({
-      kind: "set",
-      keys: [...keys, "deploy", "endpoint_mode"],
-      value: "dnsrr",
-    })),
-  };
-}
-
-/** nginx and HAProxy resolve a name only when they start, so they would lose a task that gets a new address. */
-const isBehindProxy = (server: ServiceView, { view }: Draft): boolean =>
-  view.services
-    .filter(({ software }) => /nginx|openresty|haproxy/.test(software))
-    .flatMap(proxy => contentsOf(proxy, view))
-    .flatMap(text => text.match(/\b(server|\w+_pass)[ \t]+[^;{\n]+/g) ?? [])
-    .some(line => namesHost(line, server));
 
 /** RabbitMQ names its data folder after the host name, and Swarm gives each task a new host name. */
 function withFixedNodeName(suggestion: Suggestion, service: ServiceView): Suggestion {

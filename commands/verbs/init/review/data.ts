@@ -15,12 +15,13 @@ import {
   isInside,
   NO_CONTENT,
 } from "../../../../components/applications/stack/compose/translate/folders";
+import { PROXY_SOFTWARE } from "../../../../components/applications/stack/compose/translate/routes";
 import { gitFiles } from "../../../../components/common/git";
 import type { Draft } from "../draft/draft";
 import { settingsOf } from "../draft/settings";
 import type { Suggestion } from "../draft/suggestion";
 import type { ServiceView } from "../draft/view";
-import { DATA_FOLDER, DATABASE, DEVELOPMENT, PROXY, SETTINGS_FILE } from "../guesses";
+import { DATA_FOLDER, DATABASE, DEVELOPMENT, SETTINGS_FILE } from "../guesses";
 import { displayPath, pathsIn, readWithoutComments, sourceFilesMatching } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { startScriptOf } from "./commands";
@@ -44,7 +45,7 @@ export const inContainer = (local: string, { folder, target }: CodeFolder): stri
  */
 export function codeFolderOf(service: ServiceView): CodeFolder | undefined {
   const { build, stage, software } = service;
-  if (!build || !stage || isDataStore(service) || PROXY.test(software)) return undefined;
+  if (!build || !stage || isDataStore(service) || PROXY_SOFTWARE.test(software)) return undefined;
   const target = destinationsOf(build.context, build, stage.copies).at(-1) ?? stage.workdir;
   return { service, folder: build.context, target };
 }
@@ -104,7 +105,7 @@ export function dataFoldersIn(code: CodeFolder, draft: Draft): string[] {
 
   // Leave out the folders whose data belongs to other services.
   const mountedByOthers = draft.view.services
-    .filter(other => other.build?.context !== folder && !PROXY.test(other.software))
+    .filter(other => other.build?.context !== folder && !PROXY_SOFTWARE.test(other.software))
     .flatMap(({ declared }) => declared.volumes ?? [])
     .filter(isLocal)
     .map(({ source = "" }) => within(draft.folder, source));
@@ -134,7 +135,8 @@ export function* dataLossWarnings(draft: Draft): Generator<Suggestion> {
         what: "is a database without a volume, so its DATA IS LOST at each restart",
         fix: "Mount a named volume at the database's folder",
       };
-    if (!isDataStore(service) && !PROXY.test(service.software)) yield* sqliteLossWarnings(service, draft);
+    if (!isDataStore(service) && !PROXY_SOFTWARE.test(service.software))
+      yield* sqliteLossWarnings(service, draft);
 
     const folders = foldersWithoutVolume(service, draft);
     if (folders.length > 0)

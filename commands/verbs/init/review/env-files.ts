@@ -10,20 +10,23 @@ import { within } from "../../../../components/applications/stack/compose/load/d
 import { isEnvFile, SAMPLE_NAME } from "../../../../components/applications/stack/compose/load/env-file";
 import { lenientEntries, linesIn } from "../../../../components/applications/stack/compose/load/env-lines";
 import { isFile } from "../../../../components/applications/stack/compose/load/files";
+import { isBundled, isSecret } from "../../../../components/applications/stack/compose/secrecy";
 import { isLocal } from "../../../../components/applications/stack/compose/translate/folder-kinds";
+import { PROXY_SOFTWARE } from "../../../../components/applications/stack/compose/translate/routes";
 import { sourceMountsOf } from "../../../../components/applications/stack/compose/translate/source-mounts";
-import { samplesIn } from "../../../../components/applications/stack/compose/weak-secrets";
+import { isSigningKey, samplesIn } from "../../../../components/applications/stack/compose/weak-secrets";
 import { isCommitted } from "../../../../components/common/git";
-import { BUILD_VARIABLE, mayBePublic } from "../../../values/secrecy";
+import { assign, newSetting } from "../draft/assign";
 import type { Draft } from "../draft/draft";
 import { containerEnvFilesOf, declaredEnvFilesOf, envFilesOf } from "../draft/env-files";
 import { isUnset, settingsOf } from "../draft/settings";
 import { type Change, combine, type Edit, namesOf, type Suggestion } from "../draft/suggestion";
 import type { ServiceView } from "../draft/view";
-import { DEVELOPMENT, PRODUCTION, PROXY } from "../guesses";
+import { DEVELOPMENT, PRODUCTION } from "../guesses";
 import { displayPath, exactTextOf, textOf } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { describeWithheldFiles, provideEnvFile } from "./env-mounts";
+import { randomKeyFor } from "./secrets";
 
 /** Pulumi passes the whole configuration in one environment variable, which Linux limits to 128 KiB. */
 const MAX_STORED_KIB = 64;
@@ -224,13 +227,13 @@ function getsFileOutsideImage(service: ServiceView, file: string, draft: Draft):
 }
 
 const hasSecrets = (file: string, draft: Draft): boolean =>
-  [...lenientEntries(draft.textOf(file))].some(([name, value]) => value !== "" && !mayBePublic(name));
+  [...lenientEntries(draft.textOf(file))].some(([name, value]) => isSecret(name, value));
 
 /** Returns whether a service's Dockerfile names an env file, or its build may compile values of that file into the code. */
 function needsForBuild({ build, stage }: ServiceView, file: string, draft: Draft): boolean {
   if (!build || !stage) return false;
   const compiled = [...lenientEntries(draft.textOf(file))].filter(
-    ([name, value]) => value !== "" && BUILD_VARIABLE.test(name) && !(name in build.args),
+    ([name, value]) => value !== "" && isBundled(name) && !(name in build.args),
   );
   // A command such as `if [ ! -f .env ]; then ...` works without the file.
   const testsFor = (words: readonly string[]) =>
@@ -257,7 +260,7 @@ function unreadFileOf(service: ServiceView, draft: Draft): string | undefined {
   const getsEnvFile =
     declaredEnvFilesOf(service, draft).length > 0 ||
     containerEnvFilesOf(service, draft).some(({ target }) => target.endsWith("/.env"));
-  if (!build || getsEnvFile || PROXY.test(software) || isDataStore(service)) return undefined;
+  if (!build || getsEnvFile || PROXY_SOFTWARE.test(software) || isDataStore(service)) return undefined;
 
   const expectedFile = path.resolve(declared.env_file?.[0]?.path ?? path.join(build.context, ".env"));
   const file = isFile(expectedFile) ? expectedFile : sampleFor(expectedFile, draft);
@@ -279,6 +282,24 @@ function getsSelectedValues(service: ServiceView, file: string, draft: Draft): b
     .flatMap(setting => setting.references);
 
   return isDeclaredEnvFile && references.some(name => names.includes(name));
+}
+
+/** Suggests a random value for each signing key that a service lacks, although the sample beside its code lists that key. */
+export function* missingSigningKeys(draft: Draft): Generator<Suggestion> {
+  const given = settingsOf(draft).map(({ name }) => name);
+  const unread = draft.view.services.flatMap(service => {
+    const file = unreadFileOf(service, draft);
+    const names = file ? namesIn(file).filter(name => isSigningKey(name) && !given.includes(name)) : [];
+    return names.map(name => newSetting(service, name));
+  });
+
+  for (const [name, settings] of Map.groupBy(unread, setting => setting.name))
+    yield {
+      where: namesOf(settings.map(({ service }) => service)),
+      what: `${name} is missing`,
+      fix: `Generate a random key for ${name}`,
+      ...assign(settings, { value: randomKeyFor(name), isSecret: true }, draft),
+    };
 }
 
 /** Warns of each service that lacks most variables of the env file or sample beside its code. */

@@ -15,12 +15,13 @@ import {
   isFolder,
   isInside,
 } from "../../../../components/applications/stack/compose/translate/folders";
+import { PROXY_SOFTWARE } from "../../../../components/applications/stack/compose/translate/routes";
 import { sourceMountsOf } from "../../../../components/applications/stack/compose/translate/source-mounts";
 import type { Draft } from "../draft/draft";
 import { containerEnvFilesOf, type OpenedFile } from "../draft/env-files";
 import { type Change, combine, mountText, type Suggestion } from "../draft/suggestion";
 import type { ServiceView } from "../draft/view";
-import { ASSET_FOLDER, DEPENDENCY_FOLDER, PROXY } from "../guesses";
+import { ASSET_FOLDER, DEPENDENCY_FOLDER } from "../guesses";
 import { displayPath, pathsIn } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { ASSETS_LABEL } from "./assets";
@@ -240,7 +241,7 @@ export function* missingCodeWarnings(draft: Draft): Generator<Suggestion> {
  * an empty volume.
  */
 export function* staleAssetWarnings({ view }: Draft): Generator<Suggestion> {
-  const built = view.services.filter(({ build, software }) => build && !PROXY.test(software));
+  const built = view.services.filter(({ build, software }) => build && !PROXY_SOFTWARE.test(software));
   const copiesAssetsAtStart = (service: ServiceView) =>
     /\b(collectstatic|precompile|cp|rsync)\b/.test(startScriptOf(service));
   const refilled = built.filter(copiesAssetsAtStart).flatMap(({ declared }) => declared.volumes ?? []);

@@ -3,7 +3,12 @@ import {
   displayPathOf,
   isLocal,
 } from "../../../../components/applications/stack/compose/translate/folder-kinds";
+import { PROXY_SOFTWARE } from "../../../../components/applications/stack/compose/translate/routes";
 import { treeOf } from "../../../../components/applications/stack/compose/tree";
+import {
+  isPlaceholder,
+  SERVER_PASSWORD,
+} from "../../../../components/applications/stack/compose/weak-secrets";
 import {
   assign,
   editFilesReadByApp,
@@ -19,7 +24,7 @@ import type { Draft } from "../draft/draft";
 import { servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { type Change, combine, type Edit, namesOf, type Suggestion } from "../draft/suggestion";
 import { contentsOf, namesHost, type ServiceView } from "../draft/view";
-import { DATA_STORE, DATABASE, LOCAL_ADDRESS, NO_PASSWORD, PROXY, SERVER_PASSWORD } from "../guesses";
+import { DATA_STORE, DATABASE, LOCAL_ADDRESS, NO_PASSWORD } from "../guesses";
 import { sourceFilesMatching } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { hasPassword, replacePassword, WORD_BREAK } from "./password-text";
@@ -152,6 +157,8 @@ function allClientsGetPassword(server: Setting, uses: readonly Setting[], draft:
   const isReadByApplication = ({ service: { build }, name, template }: Setting) =>
     name !== server.name ||
     template !== undefined ||
+    // No application has a placeholder in its code.
+    isPlaceholder(server.value) ||
     (build && sourceFilesMatching(build.context, name).length > 0);
   const connects = ({ declared, environment }: ServiceView) =>
     server.service.name in (declared.depends_on ?? {}) ||
@@ -161,7 +168,7 @@ function allClientsGetPassword(server: Setting, uses: readonly Setting[], draft:
     replaceInCommands(service, server, "").length > 0;
 
   const applications = draft.view.services.filter(
-    service => !isDataStore(service) && !PROXY.test(service.software),
+    service => !isDataStore(service) && !PROXY_SOFTWARE.test(service.software),
   );
 
   // A proxy or a backup tool need not log in, but it does if it has the password under any name.
@@ -183,9 +190,12 @@ function allClientsGetPassword(server: Setting, uses: readonly Setting[], draft:
  * Returns the suggestion to generate a password, and to pass it to all its uses from one variable. Only
  * warns if some use cannot be edited.
  */
-export function replacementOf({ server, uses }: Password, draft: Draft): Suggestion {
+export function replacementOf(
+  { server, uses }: Pick<Password, "server" | "uses">,
+  draft: Draft,
+  value = randomSecret(PASSWORD_BYTES),
+): Suggestion {
   const variable = variableFor(server, draft);
-  const value = randomSecret(PASSWORD_BYTES);
   const commandChanges = draft.view.services.flatMap(service => replaceInCommands(service, server, variable));
   const servicesWithCommand = draft.view.services.filter(
     service => replaceInCommands(service, server, variable).length > 0,
@@ -216,7 +226,7 @@ export function replacementOf({ server, uses }: Password, draft: Draft): Suggest
  * @param server - The data store's variable that defines the password.
  * @param uses - The variables that contain the password.
  */
-function replacementBlocker(
+export function replacementBlocker(
   server: Setting,
   uses: readonly Setting[],
   { view, storedFiles }: Draft,

@@ -8,13 +8,15 @@ import { assetFolders } from "./assets";
 import { developmentBuilds } from "./builds";
 import { dataDeletionWarnings, developmentCommands, developmentMode, suggestImagePorts } from "./commands";
 import { copiedSecrets } from "./copied-secrets";
-import { dataStoreFiles, directAddresses, imageVolumes } from "./data-stores";
-import { missingEnvFiles, uncommittedEnvFiles } from "./env-files";
+import { dataStoreFiles, imageVolumes } from "./data-stores";
+import { missingEnvFiles, missingSigningKeys, uncommittedEnvFiles } from "./env-files";
 import { missingCodeWarnings, sourceMounts, staleAssetWarnings } from "./mounts";
 import { suggestNewPasswords } from "./passwords";
+import { sampleSecrets } from "./samples";
 import { privatePorts, profiles, suggestRestartPolicy, tools, unsupportedKeys } from "./services";
 import { signingKeys } from "./signing-keys";
 import { switches } from "./switches";
+import { uploadFolders } from "./uploads";
 import { gracePeriods } from "./workers";
 
 /**
@@ -34,14 +36,16 @@ const FINDERS: readonly ((draft: Draft) => Iterable<Suggestion>)[] = [
   sourceMounts,
   dataStoreFiles,
   imageVolumes,
+  uploadFolders,
   assetFolders,
   uncommittedEnvFiles,
   copiedSecrets,
   switches,
   suggestNewPasswords,
   signingKeys,
+  missingSigningKeys,
+  sampleSecrets,
   gracePeriods,
-  directAddresses,
   // These only warn.
   developmentMode,
   dataDeletionWarnings,

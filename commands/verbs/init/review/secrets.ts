@@ -4,8 +4,8 @@ import * as path from "node:path";
 
 import {
   isKnownToOthers,
+  isNoSecret,
   keyBytesFor,
-  NO_SECRET,
   samplesIn,
 } from "../../../../components/applications/stack/compose/weak-secrets";
 import { isCommitted } from "../../../../components/common/git";
@@ -20,9 +20,9 @@ export const randomKeyFor = (name: string, old?: string): string => randomSecret
 const MIN_LENGTH = 12;
 
 export const isShortOrPlaceholder = (value: string): boolean =>
-  !NO_SECRET.test(value) && (value.length < MIN_LENGTH || isKnownToOthers(value));
+  !isNoSecret(value) && (value.length < MIN_LENGTH || isKnownToOthers(value));
 
-function sampleFilesOf(draft: Draft): string[] {
+export function sampleFilesOf(draft: Draft): string[] {
   const folders = new Set([draft.folder, ...envFilesOf(draft).map(file => path.dirname(file))]);
   return [...folders].flatMap(samplesIn);
 }

@@ -1,15 +1,23 @@
 /** Finds profiles, services, ports and keys that belong on a developer's machine. */
 import { within } from "../../../../components/applications/stack/compose/load/disk";
 import { isLocal } from "../../../../components/applications/stack/compose/translate/folder-kinds";
+import {
+  awaitedIn,
+  lifecycleOf,
+} from "../../../../components/applications/stack/compose/translate/lifecycle";
+import { PROXY_SOFTWARE } from "../../../../components/applications/stack/compose/translate/routes";
 import { getOwnProperty, listOf, treeOf } from "../../../../components/applications/stack/compose/tree";
 import { portsOf } from "../../../../components/applications/stack/ports";
 import { INGRESS_NETWORK } from "../../../../components/network/ingress";
 import type { Draft } from "../draft/draft";
 import { type Change, namesOf, type Suggestion } from "../draft/suggestion";
 import type { ServiceView, View } from "../draft/view";
-import { DEVELOPMENT, DEVELOPMENT_PROFILE, DISPENSABLE_KEY, PRODUCTION, PROXY } from "../guesses";
+import { DEVELOPMENT, DEVELOPMENT_PROFILE, DISPENSABLE_KEY, ONE_OFF, PRODUCTION } from "../guesses";
 import { pathsIn, readWithoutComments } from "../local-files";
 import { isDataStore, isTool, publishedPortsOf } from "../site/fronts";
+import { startLineOf } from "./commands";
+import { runsServer } from "./data-stores";
+import { hasPorts } from "./workers";
 
 /** Without `profiles`, a stack follows this variable, which `.env` may set. */
 const NO_PROFILES: Change = { kind: "variable", name: "COMPOSE_PROFILES", value: "", isSecret: false };
@@ -53,7 +61,7 @@ export const isMadePublic = ({ name, declared }: ServiceView, { flags }: Draft):
   portsOf(declared).some(({ published }) => published === parseInt(flags.port ?? ""));
 
 const isDockerProxy = ({ software, declared }: ServiceView): boolean =>
-  PROXY.test(software) &&
+  PROXY_SOFTWARE.test(software) &&
   (declared.volumes ?? []).some(({ source = "" }) => source.endsWith("docker.sock")) &&
   !/swarm/i.test(String(declared.command));
 
@@ -102,38 +110,42 @@ export function* privatePorts(draft: Draft): Generator<Suggestion> {
 }
 
 /**
- * Suggests a restart policy for servers with `restart: "no"`. A server has ports, or is a data store with a
- * volume. If there is such a server, also warns of the other services with that setting, which may be meant
- * to run only once.
+ * Suggests a restart policy for each service with `restart: "no"`, unless the service is meant to run once. A deployment
+ * restarts the services that it knows to be servers anyway.
  */
 export function* suggestRestartPolicy({ view }: Draft): Generator<Suggestion> {
-  const withoutRestart = view.services.filter(
-    ({ declared }) => declared.restart === "no" && !declared.deploy?.restart_policy,
-  );
-  const servers = withoutRestart.filter(
+  const awaited = awaitedIn(view.file);
+  const services = view.services.filter(
     service =>
-      service.declared.ports ??
-      (isDataStore(service) &&
-        service.declared.volumes &&
-        !service.declared.command &&
-        !service.declared.entrypoint),
+      service.declared.restart === "no" &&
+      !service.declared.deploy?.restart_policy &&
+      service.keys[0] !== "jobs" &&
+      // `init` may yet remove the ports that make a service a server.
+      lifecycleOf(service.name, { ...service.declared, ports: [] }, awaited) === undefined &&
+      (hasPorts(service) || !runsOnce(service)),
   );
-  if (servers.length === 0) return;
+  if (services.length === 0) return;
 
-  const what = 'has `restart: "no"`, so it stays down after a crash or a reboot';
   yield {
-    where: namesOf(servers),
-    what,
+    where: namesOf(services),
+    what: 'has `restart: "no"`, so it may stay down after a crash or a reboot',
     fix: "Set `restart: unless-stopped`",
-    changes: servers.map(({ keys }) => ({
+    changes: services.map(({ keys }) => ({
       kind: "set",
       keys: [...keys, "restart"],
       value: "unless-stopped",
     })),
   };
+}
 
-  for (const { name } of withoutRestart.filter(service => !servers.includes(service)))
-    yield { where: name, what, fix: "Unless the service is a one-off, give it `restart: unless-stopped`" };
+/** Returns whether a service's name, or the last command that it runs, is that of a task with an end. */
+function runsOnce(service: ServiceView): boolean {
+  if (isDataStore(service)) return !runsServer(service);
+  const lastCommand =
+    startLineOf(service)
+      .split(/&&|;/)
+      .findLast(command => /\w/.test(command)) ?? "";
+  return ONE_OFF.test(service.name) || ONE_OFF.test(lastCommand.replaceAll(/ -\S+|^\S*(init|tini) /g, ""));
 }
 
 /**
@@ -165,7 +177,7 @@ export function proxyConfiguration({ declared, stage }: ServiceView, { folder }:
   const mounted = (declared.volumes ?? []).filter(isLocal).map(({ source = "" }) => within(folder, source));
   return [...mounted, ...(stage?.copies ?? []).map(({ from }) => from)]
     .flatMap(file => [file, ...pathsIn(file)])
-    .filter(file => file.includes("conf") || PROXY.test(file) || file.endsWith("Caddyfile"))
+    .filter(file => file.includes("conf") || PROXY_SOFTWARE.test(file) || file.endsWith("Caddyfile"))
     .map(readWithoutComments)
     .join("\n");
 }

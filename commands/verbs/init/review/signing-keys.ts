@@ -1,9 +1,6 @@
 /** Replaces the keys that only the application checks, such as `SECRET_KEY`, if others may know them. */
-import {
-  NO_SECRET,
-  SECRET,
-  SIGNING_KEY,
-} from "../../../../components/applications/stack/compose/weak-secrets";
+import { isSecretName } from "../../../../components/applications/stack/compose/secrecy";
+import { isSigningKey } from "../../../../components/applications/stack/compose/weak-secrets";
 import { assign, overrideChange } from "../draft/assign";
 import type { Draft } from "../draft/draft";
 import { literal } from "../draft/override";
@@ -25,10 +22,7 @@ export interface SigningKey {
   readonly sharedWith: string;
 }
 
-const isSigningKey = ({ name, value }: Setting): boolean =>
-  value === ""
-    ? SIGNING_KEY.test(name)
-    : (SIGNING_KEY.test(name) || name === "APP_KEY") && !NO_SECRET.test(value);
+const isKey = ({ name, value }: Setting): boolean => isSigningKey(name, value);
 
 /** Returns the signing keys of a stack. */
 export function signingKeysOf(draft: Draft): SigningKey[] {
@@ -37,15 +31,20 @@ export function signingKeysOf(draft: Draft): SigningKey[] {
   const variables = all.filter(({ place }) => place !== "argument");
 
   const keys: SigningKey[] = [];
-  for (const group of groupByNameAndValue(variables.filter(isSigningKey))) {
+  for (const group of groupByNameAndValue(variables.filter(isKey))) {
     const [{ name, value }] = group;
     if (keys.some(({ settings }) => settings.includes(group[0]))) continue;
 
     // Another service may check the same tokens, and have another name for the key. A database checks none.
     const elsewhere = variables
-      .filter(other => value !== "" && other.value === value && SECRET.test(other.name))
+      .filter(other => value !== "" && other.value === value && isSecretName(other.name))
       .filter(({ service }) => !servicesOf(group).includes(service) && !isDataStore(service));
-    const partners = elsewhere.filter(other => isSigningKey(other) || other.name.includes("JWT"));
+    // The user has chosen one key for the names that take their value from one variable, unless it is a password too.
+    const hasSameVariable = ({ name: other, variable }: Setting) =>
+      variable !== undefined && group.some(key => key.variable === variable) && !/PASS/i.test(other);
+    const partners = elsewhere.filter(
+      other => isKey(other) || other.name.includes("JWT") || hasSameVariable(other),
+    );
 
     keys.push({
       name,

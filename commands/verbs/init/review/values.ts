@@ -1,23 +1,21 @@
 /** Finds the values that only the user can choose. */
 import * as path from "node:path";
 
-import { passwordIn, SECRET } from "../../../../components/applications/stack/compose/weak-secrets";
+import {
+  isForBrowsers,
+  isNamedSecret,
+  passwordIn,
+} from "../../../../components/applications/stack/compose/secrecy";
+import { PROXY_SOFTWARE } from "../../../../components/applications/stack/compose/translate/routes";
+import { SERVER_PASSWORD } from "../../../../components/applications/stack/compose/weak-secrets";
 import { isCommitted } from "../../../../components/common/git";
 import { quote } from "../../../../components/common/quote";
-import { ADDRESS_VARIABLE, BUILD_VARIABLE } from "../../../values/secrecy";
+import { ADDRESS_VARIABLE } from "../../../values/secrecy";
 import type { Draft } from "../draft/draft";
 import { servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { namesOf, type Suggestion } from "../draft/suggestion";
 import { hostNamesOf, type ServiceView } from "../draft/view";
-import {
-  DRIVER_ADDRESSES,
-  LOCAL_ADDRESS,
-  ON,
-  OTHER_SWITCH,
-  PROXY,
-  SERVER_PASSWORD,
-  SETTINGS_VARIABLE,
-} from "../guesses";
+import { DRIVER_ADDRESSES, LOCAL_ADDRESS, ON, OTHER_SWITCH, SETTINGS_VARIABLE } from "../guesses";
 import { displayPath, textOf } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { firewallRule } from "../site/ports";
@@ -93,7 +91,7 @@ const publicServices = ({ view }: Draft, { services, open }: Site): ServiceView[
 function rulesFor(draft: Draft, site: Site): Rule[] {
   const isWeak = weakSecretPredicate(draft);
   const fronts = publicServices(draft, site);
-  const hasProxy = fronts.some(({ name, software }) => PROXY.test(`${name} ${software}`));
+  const hasProxy = fronts.some(({ name, software }) => PROXY_SOFTWARE.test(`${name} ${software}`));
 
   // Do not report the password of a server that the internet cannot reach: clients may have it hard-coded.
   const isReachable = ({ service }: Setting) =>
@@ -103,7 +101,8 @@ function rulesFor(draft: Draft, site: Site): Rule[] {
     .concat(weakPasswords(draft).map(({ server }) => server))
     .filter(server => !isReachable(server));
 
-  const secretOf = ({ name, value }: Setting) => (SECRET.test(name) ? value : (passwordIn(value) ?? ""));
+  const secretOf = ({ name, value }: Setting) =>
+    isNamedSecret(name, value) ? value : (passwordIn(value) ?? "");
   // Skip URLs that point to the stack's services: changing the password only there would lock the client out.
   const hosts = draft.view.services.flatMap(hostNamesOf);
   const isServiceUrl = ({ value }: Setting) => hosts.includes(/:\/\/.*@([\w.-]+)/.exec(value)?.[1] ?? "");
@@ -123,7 +122,7 @@ function rulesFor(draft: Draft, site: Site): Rule[] {
       what: "sample or committed secrets",
       fix: "Replace these secrets before the first deployment. If two services share a secret, give both services the new value",
       test: setting =>
-        !BUILD_VARIABLE.test(setting.name) &&
+        !isForBrowsers(setting.name) &&
         isWeak(secretOf(setting)) &&
         exposedSecrets.includes(secretOf(setting)) &&
         !internalPasswords.some(({ value }) => value === secretOf(setting)),
@@ -168,7 +167,8 @@ export function* unsuitableValues(draft: Draft, site: Site): Generator<Suggestio
 
 /** Warns of Rails services that lack a secret key, or that start in development mode. */
 function* railsWarnings({ view }: Draft, settings: readonly Setting[]): Generator<Suggestion> {
-  for (const service of view.services) {
+  // A data store ignores the lines for Rails in an env file that it shares.
+  for (const service of view.services.filter(other => !isDataStore(other))) {
     const hasSetting = (pattern: RegExp) =>
       settings.some(
         setting => setting.service === service && pattern.test(`${setting.name}=${setting.value}`),

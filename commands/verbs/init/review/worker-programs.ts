@@ -6,6 +6,10 @@ export interface WorkerProgram {
   readonly start: RegExp;
   /** The signal at which it finishes its jobs, unless that is SIGTERM. */
   readonly signal?: string;
+  /** Matches the worker's own setting for that signal, in its command or in its environment. */
+  readonly ownSignal?: RegExp;
+  /** The PHP extension without which it handles no signal. */
+  readonly phpExtension?: string;
   /** Its own limit on the wait for its jobs. */
   readonly timeout?: Timeout;
 }
@@ -67,7 +71,12 @@ export const WORKER_PROGRAMS: readonly WorkerProgram[] = [
     timeout: { given: /(?:--shutdown[-_]timeout[ =]|GOOD_JOB_SHUTDOWN_TIMEOUT=)([^\s"']+)/ },
   },
   // SIGTERM kills the job at once: https://github.com/resque/resque#signals
-  { name: "Resque", start: program("resque:work|resque-pool"), signal: "SIGQUIT" },
+  {
+    name: "Resque",
+    start: program("resque:work|resque-pool"),
+    signal: "SIGQUIT",
+    ownSignal: /\b(TERM_CHILD|GRACEFUL_TERM)=\S|--term-graceful/,
+  },
   { name: "Delayed Job", start: program("jobs:work") },
   // https://docs.celeryq.dev/en/stable/userguide/workers.html#stopping-the-worker
   { name: "Celery", start: program("celery(?= (.* )?worker\\b)") },
@@ -84,11 +93,19 @@ export const WORKER_PROGRAMS: readonly WorkerProgram[] = [
     },
   },
   // SIGTERM interrupts the job: https://huey.readthedocs.io/en/latest/consumer.html#consumer-shutdown
-  { name: "Huey", start: program("huey_consumer(\\.py)?|run_huey"), signal: "SIGINT" },
+  {
+    name: "Huey",
+    start: program("huey_consumer(\\.py)?|run_huey"),
+    signal: "SIGINT",
+    ownSignal: /huey[^;&|\n]* (-g ?|--graceful-signal[ =])["']?(?!(SIG)?INT\b)\S/i,
+    timeout: { given: /huey[^;&|\n]* (?:-t ?|--shutdown-timeout[ =])["']?([^\s"']+)/ },
+  },
   {
     // It finishes its job, which `--timeout` limits: https://laravel.com/docs/queues#worker-timeouts
     name: "Laravel",
     start: program("artisan(?= (queue:work|horizon)(?![\\w:]))"),
+    // https://github.com/laravel/framework/blob/12.x/src/Illuminate/Queue/Worker.php, `supportsAsyncSignals`
+    phpExtension: "pcntl",
     timeout: { given: /artisan\b[^;&|\n]* --timeout[ =]([^\s"']+)/ },
   },
 ];

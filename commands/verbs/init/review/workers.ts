@@ -5,7 +5,7 @@ import type { Draft } from "../draft/draft";
 import type { Change, Suggestion } from "../draft/suggestion";
 import { namesHost, type ServiceView, type View } from "../draft/view";
 import { BESIDE_WORKER, IDLE_COMMAND, QUEUE_WORKER } from "../guesses";
-import { readWithoutComments } from "../local-files";
+import { readWithoutComments, sourceFilesMatching } from "../local-files";
 import { isApplication } from "../site/fronts";
 import { startLineOf, startScriptOf } from "./commands";
 import { type Command, passesSignal, startsProgram, withExec, withOption } from "./worker-commands";
@@ -29,6 +29,15 @@ interface Setting {
 export function* gracePeriods({ view }: Draft): Generator<Suggestion> {
   for (const service of view.services.filter(other => isBackgroundService(other, view))) {
     const program = programIn(startLineOf(service)) ?? programIn(startScriptOf(service));
+    if (program && lacksExtension(service, program)) {
+      yield {
+        where: service.name,
+        what: `its image lacks the PHP extension ${program.phpExtension}, so ${program.name} cannot finish its job when a release stops it`,
+        fix: `Add \`RUN docker-php-ext-install ${program.phpExtension}\` to the Dockerfile. Then set \`stop_signal: SIGTERM\` and \`stop_grace_period: 5m\``,
+      };
+      continue;
+    }
+
     const ownSeconds = program?.timeout && ownTimeoutOf(service, program.timeout);
     const declared = service.declared.stop_grace_period;
     const graceSeconds = graceSecondsFor(declared, ownSeconds);
@@ -60,6 +69,22 @@ export function* gracePeriods({ view }: Draft): Generator<Suggestion> {
 
 const programIn = (text: string): WorkerProgram | undefined =>
   WORKER_PROGRAMS.find(({ start }) => startsProgram(text, start));
+
+/** Returns whether a service has an official PHP image, which lacks the extension, and no step installs that extension. */
+function lacksExtension({ stage, declared, build }: ServiceView, { phpExtension }: WorkerProgram): boolean {
+  const base = stage?.base ?? declared.image ?? "";
+  if (!phpExtension || !/^((docker\.io\/)?library\/|docker\.io\/)?php([:@]|$)/.test(base)) return false;
+
+  const steps = JSON.stringify([stage?.runs.map(({ words }) => words), stage?.args, stage?.environment]);
+  // A script, or a list in a variable, may name the extension elsewhere.
+  const isInScript =
+    build && /\.sh\b|\$/.test(steps) && sourceFilesMatching(build.context, phpExtension).length > 0;
+  return !steps.includes(phpExtension) && !isInScript;
+}
+
+/** Returns a service's command with its scripts, and its variables as `NAME=value`. */
+const settingsTextOf = (service: ServiceView): string =>
+  [startScriptOf(service), ...Object.entries(service.environment).map(entry => entry.join("="))].join("\n");
 
 export const hasPorts = ({ written }: ServiceView): boolean =>
   Boolean(written.ports ?? written.expose ?? written["x-ports"]);
@@ -105,15 +130,12 @@ function ownTimeoutOf(
   service: ServiceView,
   { given, configured, namedFile, unitsPerSecond = 1 }: Timeout,
 ): number | undefined {
-  const { environment, build } = service;
-  const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
+  const { build } = service;
   const files = namedFile?.exec(startScriptOf(service))?.slice(1) ?? configured?.files ?? [];
   const inFiles = (build ? files : []).map(file =>
     configured?.pattern.exec(readWithoutComments(path.join(build?.context ?? "", file))),
   );
-  const text = [given?.exec([startScriptOf(service), ...variables].join("\n")), ...inFiles].find(
-    Boolean,
-  )?.[1];
+  const text = [given?.exec(settingsTextOf(service)), ...inFiles].find(Boolean)?.[1];
   if (text === undefined) return undefined;
 
   // Rails' settings have units, as in `2.minutes`.
@@ -142,7 +164,8 @@ function* signalSettingsOf(service: ServiceView, program?: WorkerProgram): Gener
   const { declared, stage, written } = service;
   // These images have the stop signal of their web server.
   const inheritsSignal = /php.*(fpm|apache)/.test(stage?.base ?? declared.image ?? "");
-  const signal = program?.signal ?? (inheritsSignal ? "SIGTERM" : undefined);
+  const hasOwnSignal = program?.ownSignal?.test(settingsTextOf(service));
+  const signal = (hasOwnSignal ? undefined : program?.signal) ?? (inheritsSignal ? "SIGTERM" : undefined);
   if (signal && !declared.stop_signal)
     yield { key: "stop_signal", value: signal, text: `\`stop_signal: ${signal}\`` };
 

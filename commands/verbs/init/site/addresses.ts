@@ -1,5 +1,6 @@
 /** Offers the site's domain for the values in which an application expects its own address. */
-import { PLACEHOLDER, SECRET } from "../../../../components/applications/stack/compose/weak-secrets";
+import { isSecretName } from "../../../../components/applications/stack/compose/secrecy";
+import { isPlaceholder } from "../../../../components/applications/stack/compose/weak-secrets";
 import { ADDRESS_VARIABLE } from "../../../values/secrecy";
 import { replacePart } from "../draft/assign";
 import type { Draft } from "../draft/draft";
@@ -7,7 +8,7 @@ import { groupByNameAndValue, servicesOf, type Setting, settingsOf } from "../dr
 import { combine, namesOf, type Suggestion } from "../draft/suggestion";
 import { apply, tryToApply } from "../draft/verify";
 import { hostNamesOf } from "../draft/view";
-import { DATA_STORE, LOCAL_ADDRESS } from "../guesses";
+import { DATA_STORE, HOST_LIST, LISTENING_ADDRESS, LOCAL_ADDRESS, LOOPBACK, OWN_ADDRESS } from "../guesses";
 import { isNone, itemsOf, type Questions, refuse, say } from "../questions";
 import { printNewChanges } from "../review/review";
 import { settingsNamed } from "../values/settings";
@@ -23,7 +24,7 @@ interface Candidate {
   /** The part of the value that is replaced. The rest may be secret. */
   readonly from: string;
   readonly to: string;
-  /** Whether Enter replaces it: a developer opens the site at this URL, and no other value changes with it. */
+  /** Whether Enter replaces it: a developer opens the site at this URL, or it is a placeholder, and no other value changes with it. */
   readonly isDefault?: boolean;
 }
 
@@ -121,8 +122,10 @@ function proposeReplacement(group: Group, routes: readonly Route[], draft: Draft
   const [{ name, value }] = group;
   const hosts = routes.map(({ url }) => hostOf(url));
   const [mainHost = ""] = hosts;
-  const isUnrelated = SECRET.test(name) || /mail|smtp|db_|database/i.test(name) || DATA_STORE.test(name);
-  if (isUnrelated || hosts.some(host => value.includes(host))) return undefined;
+  const isUnrelated = isSecretName(name) || /mail|smtp|db_|database/i.test(name) || DATA_STORE.test(name);
+  if (isUnrelated) return undefined;
+  if (HOST_LIST.test(name) && !value.includes("://")) return extendList(group, hosts);
+  if (hosts.some(host => value.includes(host))) return undefined;
 
   // In a URL, replace the origin. The URL's port selects the route.
   for (const [from, scheme, host = "", port] of value.matchAll(ORIGIN)) {
@@ -132,14 +135,39 @@ function proposeReplacement(group: Group, routes: readonly Route[], draft: Draft
     const to = `${scheme}s://${hostOf(route?.url ?? mainHost)}`;
     // Any host but a service may be the site's former one.
     if (!draft.view.services.flatMap(hostNamesOf).includes(host))
-      return { group, from, to, isDefault: route && host === "localhost" };
+      return { group, from, to, isDefault: route && isOwnAddress(name, host) };
   }
 
   // Otherwise the whole value must be a local or placeholder `HOST[:PORT]`.
   const [from] = /^\.?[\w.<>-]+(:\d+)?$/.exec(value) ?? [];
-  if (!from || !ADDRESS_VARIABLE.test(name) || !(LOCAL_ADDRESS.test(from) || PLACEHOLDER.test(from)))
+  if (!from || !ADDRESS_VARIABLE.test(name) || !(LOCAL_ADDRESS.test(from) || isPlaceholder(from)))
     return undefined;
   return { group, from, to: addressFor(group[0], mainHost) };
+}
+
+function isOwnAddress(name: string, host: string): boolean {
+  if (isPlaceholder(host)) return OWN_ADDRESS.test(name);
+  // A server may listen on a numeric address, or call itself there.
+  return host === "localhost" || (LOOPBACK.test(host) && !LISTENING_ADDRESS.test(name));
+}
+
+/**
+ * Proposes adding the site's hosts to a list of allowed hosts. The local entries stay, because a health check calls the
+ * service there.
+ */
+function extendList(group: Group, hosts: readonly string[]): Candidate | undefined {
+  const [{ value }] = group;
+  const [, start = "", list = "", end = ""] = /^(\[\s*["'])(.*)(["']\s*\])$/.exec(value) ?? ["", "", value];
+  const entries = list.split(/[\s,;"']+/).filter(Boolean);
+  const covers = (entry: string, host: string) =>
+    [host, "*"].includes(entry) || (/^\*?\./.test(entry) && `.${host}`.endsWith(entry.replace("*", "")));
+  const missing = [...new Set(hosts)].filter(host => !entries.some(entry => covers(entry, host)));
+  // An empty list often allows all hosts.
+  if (entries.length === 0 || missing.length === 0) return undefined;
+
+  const quote = start.slice(-1);
+  const separator = /[\s,;"']+/.exec(list.trim())?.[0] ?? `${quote},${quote}`;
+  return { group, from: value, to: start + [list.trim(), ...missing].join(separator) + end, isDefault: true };
 }
 
 /** Returns the ports at which a developer's machine reaches a routed service. */

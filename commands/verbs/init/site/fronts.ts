@@ -1,10 +1,11 @@
 /** Ranks the services and ports at which visitors may enter an application. */
+import { PROXY_SOFTWARE } from "../../../../components/applications/stack/compose/translate/routes";
 import { listOf } from "../../../../components/applications/stack/compose/tree";
 import { portsOf } from "../../../../components/applications/stack/ports";
 import { mayBeHttp } from "../../../../components/network/ports";
 import { type Port, portText } from "../draft/suggestion";
-import type { ServiceView, View } from "../draft/view";
-import { BARE_COMMAND, DASHBOARD, DATA_STORE, DEBUG_PORTS, FRONT, PROXY, TOOL } from "../guesses";
+import { namesHost, type ServiceView, type View } from "../draft/view";
+import { BARE_COMMAND, DASHBOARD, DATA_STORE, DEBUG_PORTS, FRONT, TOOL } from "../guesses";
 
 /** A service and a port at which visitors may enter the application. */
 export interface Front {
@@ -66,7 +67,7 @@ export function frontsOf({ services }: Pick<View, "services">): Front[] {
     const signs = [
       !isDashboard(service),
       portsOf(declared).length > 0,
-      PROXY.test(`${name} ${software}`),
+      PROXY_SOFTWARE.test(`${name} ${software}`),
       FRONT.test(name),
       portsOf(declared).some(({ published }) => published === 80),
       build !== undefined,
@@ -96,10 +97,20 @@ export function frontsOf({ services }: Pick<View, "services">): Front[] {
 
 /**
  * Returns the other application services that might use a service as their database or tool. Returns none for
- * a proxy or a service with a `build`, because such a service is neither.
+ * a proxy, a service with a `build`, or a client of one of the stack's data stores, because such a service is neither.
  */
 function possibleClientsOf(service: ServiceView, services: View["services"]): ServiceView[] {
-  if (service.build || PROXY.test(`${service.name} ${service.software}`)) return [];
+  if (service.build || PROXY_SOFTWARE.test(`${service.name} ${service.software}`)) return [];
+
+  const usesDataStore = services
+    .filter(isDataStore)
+    .some(
+      store =>
+        store.name in (service.declared.depends_on ?? {}) ||
+        Object.values(service.environment).some(value => namesHost(value, store)),
+    );
+  // A service without a port cannot be the site, unless it is built, and its Dockerfile has not declared the port.
+  if (usesDataStore && services.every(({ build }) => !build)) return [];
   return services.filter(other => isApplication(other) && other.declared.image !== service.declared.image);
 }
 
@@ -126,7 +137,7 @@ export function defaultFront(services: View["services"]): Front | undefined {
     site &&
     hasPorts(site) &&
     !hasPorts(other) &&
-    (PROXY.test(site.software) || !(site.name in (other.declared.depends_on ?? {})));
+    (PROXY_SOFTWARE.test(site.software) || !(site.name in (other.declared.depends_on ?? {})));
   const hasOtherCandidate = candidates.some(
     ({ service }) =>
       service !== site && !isDashboard(service) && !isWorker(service) && !yieldsToSite(service),

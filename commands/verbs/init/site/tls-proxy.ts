@@ -1,8 +1,8 @@
 /** Asks what becomes of a proxy with which the application serves HTTPS itself. */
+import { PROXY_SOFTWARE } from "../../../../components/applications/stack/compose/translate/routes";
 import type { Draft } from "../draft/draft";
 import type { Suggestion } from "../draft/suggestion";
 import type { ServiceView, View } from "../draft/view";
-import { PROXY } from "../guesses";
 import { type Questions, say, warn } from "../questions";
 import { proxyConfiguration, removalOf } from "../review/services";
 import { publishedPortsOf } from "./fronts";
@@ -13,7 +13,7 @@ const httpsPortOf = (service: ServiceView, view: View) =>
 
 export const tlsProxyOf = (view: View): ServiceView | undefined =>
   view.services.find(
-    service => PROXY.test(`${service.name} ${service.software}`) && httpsPortOf(service, view),
+    service => PROXY_SOFTWARE.test(`${service.name} ${service.software}`) && httpsPortOf(service, view),
   );
 
 /**

@@ -1,13 +1,12 @@
 /** Asks how the clients get a database's password, if it is empty. */
-import { isOptional } from "../../../../components/applications/stack/compose/load/variables";
+import { mayBeSecret } from "../../../../components/applications/stack/compose/secrecy";
 import { ADDRESS_VARIABLE } from "../../../values/secrecy";
 import type { Draft } from "../draft/draft";
 import type { Setting } from "../draft/settings";
-import type { Suggestion } from "../draft/suggestion";
 import { apply } from "../draft/verify";
 import { isNone, itemsOf, type Questions, refuse } from "../questions";
 import { type Password, replacementOf, weakPasswords } from "../review/passwords";
-import { printNewChanges, printWarnings } from "../review/review";
+import { printNewChanges } from "../review/review";
 import { isDataStore } from "../site/fronts";
 import { settingsNamed } from "./settings";
 
@@ -16,26 +15,34 @@ import { settingsNamed } from "./settings";
  * password.
  */
 const unresolvedPasswords = (draft: Draft): Password[] =>
-  weakPasswords(draft).filter(({ server, reachesAllClients }) => !server.value && !reachesAllClients);
+  weakPasswords(draft).filter(({ server, reachesAllClients }) => preventsStart(server) && !reachesAllClients);
 
-/** Returns a warning for each empty database password that `init` cannot replace without the user's help. */
-export const emptyPasswordWarnings = (draft: Draft): Suggestion[] =>
-  unresolvedPasswords(draft).map(({ server }) => ({
-    where: server.service.name,
-    what: `${server.name} is empty, so the database will not start`,
-    fix: "Give the database and its clients a password",
-  }));
-
-/** Warns of empty database passwords, and offers to generate each password. */
+/**
+ * Offers to generate each empty database password.
+ * @throws CommandFailed if a password stays empty, because its database would not start.
+ */
 export async function promptForPasswords(questions: Questions, start: Draft): Promise<Draft> {
-  printWarnings(emptyPasswordWarnings(start));
   let draft = start;
   for (const { server } of questions.mayChange ? unresolvedPasswords(start) : []) {
     const password = unresolvedPasswords(draft).find(other => other.server.name === server.name);
     if (password) draft = printNewChanges(draft, await promptForClients(questions, password, draft));
   }
-  return draft;
+
+  const [empty] = weakPasswords(draft).filter(({ server }) => preventsStart(server));
+  return empty ? refuse(describeEmpty(empty.server)) : draft;
 }
+
+/** The official images refuse to create a database whose administrator has no password. */
+function preventsStart({ service: { environment }, name, value }: Setting): boolean {
+  const hasOtherSource = Object.entries(environment).some(
+    ([other, text]) =>
+      text !== "" && (other === `${name}_FILE` || /ROOT_PASSWORD(_FILE|_HASH)?$/.test(other)),
+  );
+  return value === "" && /^POSTGRES_PASSWORD$|_ROOT_PASSWORD$/.test(name) && !hasOtherSource;
+}
+
+const describeEmpty = ({ service, name }: Setting): string =>
+  `${service.name}: ${name} is empty, so the database would not start. Give the database and its clients a password, and run \`init\` again`;
 
 /**
  * Prompts for the variables from which clients read a database's password, and gives the database and its
@@ -47,13 +54,16 @@ function promptForClients(questions: Questions, password: Password, draft: Draft
     const clients = settings.filter(({ service }) => !isDataStore(service));
     if (clients.length === 0)
       refuse(`also name the service that connects to the database, as in SERVICE:${settings[0].name}`);
-    if (!isOptional(typed) && ADDRESS_VARIABLE.test(settings[0].name))
+    if (mayBeSecret(typed) && ADDRESS_VARIABLE.test(settings[0].name))
       refuse("name a variable that takes only the password");
     return clients.map(client => ({ ...client, value: password.server.value }));
   };
 
+  questions.explain(
+    `${password.server.service.name}: ${password.server.name} is empty, so the database would not start.`,
+  );
   return questions.prompt({
-    text: `To generate ${password.server.name}, name the variable from which the application reads this password (press Enter to leave the password empty)`,
+    text: `To generate ${password.server.name}, name the variable from which the application reads this password (press Enter to stop)`,
     byDefault: "",
     parse(typed) {
       if (isNone(typed)) return draft;

@@ -1,12 +1,12 @@
 /** Lets the user give production its own value of any variable. */
-import { isOptional } from "../../../../components/applications/stack/compose/load/variables";
-import { isSecret, mayBePublic } from "../../../values/secrecy";
+import { mayBeSecret } from "../../../../components/applications/stack/compose/secrecy";
+import { PROXY_SOFTWARE } from "../../../../components/applications/stack/compose/translate/routes";
+import { mayBePublic, needsEncryption } from "../../../values/secrecy";
 import { assign, newSetting, QUOTE_IN_FILE } from "../draft/assign";
 import type { Draft } from "../draft/draft";
 import { groupByNameAndValue, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { namesOf, type Suggestion } from "../draft/suggestion";
 import { apply } from "../draft/verify";
-import { PROXY } from "../guesses";
 import { isNone, itemsOf, type Questions, refuse, say } from "../questions";
 import { printNewChanges } from "../review/review";
 import { randomKeyFor } from "../review/secrets";
@@ -28,7 +28,7 @@ export async function promptForValues(questions: Questions, start: Draft): Promi
     const before = draft;
     const changed = await questions.prompt({
       text: `Production's value of ${name}`,
-      isSecret: !isOptional(name),
+      isSecret: mayBeSecret(name),
       byDefault: "",
       parse: typed => (typed ? apply(before, suggestValue(name, typed, before)) : before),
     });
@@ -48,7 +48,11 @@ function suggestValue(typedName: string, typed: string, draft: Draft): Suggestio
       "a build argument cannot be secret. Press Enter to skip this variable, and pass the value with `build.secrets`",
     );
 
-  const edit = assign(settings, { value, isSecret: !isInBuild && isSecret(name, value, draft.names) }, draft);
+  const edit = assign(
+    settings,
+    { value, isSecret: !isInBuild && needsEncryption(name, value, draft.names) },
+    draft,
+  );
   if (value.includes("'") && edit.changes.some(({ kind }) => kind === "edit-line")) refuse(QUOTE_IN_FILE);
   return {
     where: namesOf(servicesOf(settings)),
@@ -80,7 +84,7 @@ export function settingsNamed(typed: string, draft: Draft): [Setting, ...Setting
     refuse(`${name} has different values for ${groups.join(" and ")}. Write SERVICE:${name}`);
 
   // A new variable goes to the applications with a build or an env file, or else to all applications.
-  const applications = services.filter(other => !isDataStore(other) && !PROXY.test(other.software));
+  const applications = services.filter(other => !isDataStore(other) && !PROXY_SOFTWARE.test(other.software));
   const configured = applications.filter(({ build, declared }) => build ?? declared.env_file);
   const likely = configured.length > 0 ? configured : applications;
   const receivers = service ? services.filter(other => other.name === service) : likely;

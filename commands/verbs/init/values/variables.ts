@@ -1,8 +1,8 @@
 /** Prompts for the variables that the compose files need, and that have no value. */
 import { quoted } from "../../../../components/applications/stack/compose/load/env-lines";
-import { isOptional } from "../../../../components/applications/stack/compose/load/variables";
-import { SIGNING_KEY } from "../../../../components/applications/stack/compose/weak-secrets";
-import { isSecret, mayBePublic } from "../../../values/secrecy";
+import { mayBeSecret } from "../../../../components/applications/stack/compose/secrecy";
+import { isSigningKey } from "../../../../components/applications/stack/compose/weak-secrets";
+import { mayBePublic, needsEncryption } from "../../../values/secrecy";
 import { QUOTE_IN_FILE, storedFilesReadByApp, type Value } from "../draft/assign";
 import type { Draft } from "../draft/draft";
 import { allSettingsOf, servicesOf } from "../draft/settings";
@@ -50,11 +50,11 @@ export async function promptForVariables(
     );
 
   // Propose a random value only for a secret that nothing outside the stack needs to know.
-  const defaultsToRandom = SIGNING_KEY.test(name) || (INTERNAL_SECRET.test(name) && isSharedWithDataStore);
-  const otherDefault = mayBeEmpty && isOptional(name) ? "empty" : undefined;
+  const defaultsToRandom = isSigningKey(name) || (INTERNAL_SECRET.test(name) && isSharedWithDataStore);
+  const otherDefault = mayBeEmpty && !mayBeSecret(name) ? "empty" : undefined;
   const value = await questions.promptIfPossible({
     text: `Production's value of ${name} (or the word random${mayBeEmpty ? " or empty" : ""})`,
-    isSecret: !isOptional(name),
+    isSecret: mayBeSecret(name),
     byDefault: defaultsToRandom ? "random" : otherDefault,
     parse(typed) {
       if (typed.includes("'") && storedFilesReadByApp(draft).some(file => draft.envFiles.includes(file)))
@@ -68,7 +68,7 @@ export async function promptForVariables(
   const isInBuild = uses.some(({ place }) => place === "argument") && mayBePublic(name);
   return promptForVariables(
     questions,
-    withVariable(name, { value, isSecret: !isInBuild && isSecret(name, value, draft.names) }, draft),
+    withVariable(name, { value, isSecret: !isInBuild && needsEncryption(name, value, draft.names) }, draft),
     unanswered,
   );
 }

@@ -9,10 +9,12 @@ import { Disk } from "../compose/load/disk";
 import { isEnvFile } from "../compose/load/env-file";
 import { lenientEntries } from "../compose/load/env-lines";
 import { HIDDEN } from "../compose/load/variables";
+import { isForBrowsers, isSecret, passwordIn } from "../compose/secrecy";
 import type { Build } from "../compose/translate/builds";
 import { isInside, unlessUnreadable } from "../compose/translate/folders";
 import { getOwnProperty } from "../compose/tree";
-import { isConfidential, PUBLIC_NAME, samplesIn } from "../compose/weak-secrets";
+import { isPlaceholder, samplesIn } from "../compose/weak-secrets";
+import { wasKnownSecret, wasPublicName } from "../former-rules";
 import type { Hazard } from "../hazard";
 import { type Entry, ignoreFileOf } from "./context";
 import { buildMayRead, imageOf, isNamedInDockerfile, type Stage } from "./dockerfile";
@@ -21,14 +23,14 @@ import { lineFor } from "./dockerignore";
 export const IN_HISTORY = "anybody who pulls the image could read in the image's history";
 
 /** Matches a password such as `postgres` or `myshop`, which other settings may contain by chance. */
-const WORD = /^[a-z_-]{1,20}\d{0,4}$/i;
+const WORD = /^[a-z_-]{0,20}\d{0,6}$/i;
 
 /** A file with secrets that ends up in an image. */
 export interface CopiedSecret {
   /** The path relative to the build context. */
   readonly name: string;
-  /** The secret variables of an env file. Empty for the `file` of a secret. */
-  readonly variables: readonly string[];
+  /** The names and values of an env file's secrets. Empty for the `file` of a secret. */
+  readonly entries: readonly (readonly [string, string])[];
 }
 
 const textOf = (file: string): string => new Disk(new ErrorCollector(), false).text(file, () => undefined);
@@ -43,11 +45,11 @@ export function copiedSecretsOf(build: Build, entries: readonly Entry[], stack: 
     if (!type.isFile() || !(stackFiles.has(file) || isEnvFile(name)) || !reachesImage(file, stage)) return [];
 
     if (isEnvFile(name) || stack.envFiles.includes(file)) {
-      const variables = secretVariablesIn(file);
-      return variables.length > 0 ? { name, variables } : [];
+      const secrets = secretsIn(file);
+      return secrets.length > 0 ? { name, entries: secrets } : [];
     }
     const isEmpty = !unlessUnreadable(() => readText(file))?.trim();
-    return isEmpty || isCommitted(file) ? [] : { name, variables: [] };
+    return isEmpty || isCommitted(file) ? [] : { name, entries: [] };
   });
 }
 
@@ -70,11 +72,17 @@ function sharedValuesOf(file: string): string[] {
   return texts.flatMap(text => [...lenientEntries(text).values()]);
 }
 
-function secretVariablesIn(file: string): string[] {
+/** A placeholder reveals nothing, unless somebody has added a number to make it a password. */
+function revealsSecret(name: string, value: string): boolean {
+  const secret = passwordIn(value) ?? value;
+  return isSecret(name, value) && !(isPlaceholder(secret) && !/\d/.test(secret));
+}
+
+function secretsIn(file: string): [string, string][] {
   const shared = sharedValuesOf(file);
-  return [...lenientEntries(textOf(file))]
-    .filter(([name, value]) => isConfidential(name, value) && !shared.includes(value))
-    .map(([name]) => name);
+  return [...lenientEntries(textOf(file))].filter(
+    ([name, value]) => revealsSecret(name, value) && !shared.includes(value),
+  );
 }
 
 /**
@@ -82,7 +90,7 @@ function secretVariablesIn(file: string): string[] {
  * @param services - The services that are built from this context.
  */
 export function copiedSecretHazards(
-  { name, variables }: CopiedSecret,
+  { name, entries }: CopiedSecret,
   build: Build,
   services: readonly string[],
   { composeFiles: [composeFile] }: Compose,
@@ -98,6 +106,7 @@ export function copiedSecretHazards(
     return [];
 
   const stage = imageOf(build);
+  const variables = entries.map(([variable]) => variable);
   const secrets =
     variables.length > 2
       ? `${variables[0]} and ${variables.length - 1} more secrets`
@@ -118,6 +127,7 @@ export function copiedSecretHazards(
     subject: `${place} ${variable}`,
     path: services.map(service => `services.${service}.build`).join(", "),
     reason: reason.filter(Boolean).join(". "),
+    isNewlyKnown: entries.some(([other, value]) => other === variable && !wasKnownSecret(other, value)),
     wasIn: deployed => services.some(service => deployed.services.includes(service)),
   }));
 }
@@ -132,18 +142,17 @@ export function secretArgumentHazards(
 ): Hazard[] {
   if (Object.values(builds).every(({ args }) => Object.keys(args).length === 0)) return [];
   const shared = envFiles.flatMap(sharedValuesOf);
-  const secrets = envEntries.filter(
-    ([name, value]) => isConfidential(name, value) && !shared.includes(value),
-  );
-  const plain = envEntries.filter(([name, value]) => !isConfidential(name, value)).map(([, value]) => value);
+  const secrets = envEntries.filter(([name, value]) => revealsSecret(name, value) && !shared.includes(value));
+  const plain = envEntries.filter(([name, value]) => !revealsSecret(name, value)).map(([, value]) => value);
 
   return Object.entries(builds).flatMap(([service, { args }]) =>
     Object.entries(args).flatMap(([key, text]) => {
       const written = getOwnProperty(redacted.builds[service]?.args, key) ?? "";
       const otherParts = [written, ...plain.filter(value => text.includes(value))];
       const isByChance = (value: string) => WORD.test(value) && otherParts.some(part => part.includes(value));
-      const [variable] = secrets.find(([, value]) => text.includes(value) && !isByChance(value)) ?? [];
-      if (!written.includes(HIDDEN) || variable === undefined || PUBLIC_NAME.test(key)) return [];
+      const contained = secrets.filter(([, value]) => text.includes(value) && !isByChance(value));
+      const variable = contained[0]?.[0];
+      if (!written.includes(HIDDEN) || variable === undefined || isForBrowsers(key)) return [];
 
       const users = Object.keys(builds).filter(other => builds[other]?.args[key] === text);
       return {
@@ -151,6 +160,7 @@ export function secretArgumentHazards(
         subject: key,
         path: `services.${service}.build.args.${key}`,
         reason: `contains the value of ${variable}, which ${IN_HISTORY}. Pass the value with \`build.secrets\`. If the value is not secret, write it into the compose file`,
+        isNewlyKnown: !contained.some(([name, value]) => wasKnownSecret(name, value)) || wasPublicName(key),
         wasIn: deployed => users.some(user => deployed.services.includes(user)),
       };
     }),

@@ -6,11 +6,10 @@ import { isCommitted } from "../../../common/git";
 import { readText } from "../../../common/text";
 import type { Compose } from "../compose/compose";
 import { isEnvFile, parseEnvFile } from "../compose/load/env-file";
-import { isOptional } from "../compose/load/variables";
+import { isSecret } from "../compose/secrecy";
 import type { Build } from "../compose/translate/builds";
 import { unlessUnreadable } from "../compose/translate/folders";
 import { listOf, treeOf } from "../compose/tree";
-import { PUBLIC_NAME } from "../compose/weak-secrets";
 import { type Entry, ignoreFileOf } from "./context";
 import { buildMayRead, destinationsOf, imageOf, isNamedInDockerfile } from "./dockerfile";
 import { lineFor } from "./dockerignore";
@@ -65,7 +64,7 @@ export function privateFileWarnings(
   const pathInImage = (file: string) =>
     destinationsOf(absolutePathOf(file), build, [
       ...stage.copies,
-      ...(hasPassword(absolutePathOf(file)) ? stage.inputs : []),
+      ...(hasSecret(absolutePathOf(file)) ? stage.inputs : []),
     ])[0];
 
   const envFiles = files.filter(isEnvFile).filter(pathInImage);
@@ -124,8 +123,8 @@ export function privateFileWarnings(
   ];
 }
 
-/** Returns whether an env file sets a variable whose name suggests a secret or a database connection. */
-function hasPassword(envFile: string): boolean {
+/** Returns whether an env file has a secret. */
+function hasSecret(envFile: string): boolean {
   const settings = parseEnvFile(unlessUnreadable(() => readText(envFile)) ?? "", () => undefined);
-  return settings.some(({ name, value }) => value && !isOptional(name) && !PUBLIC_NAME.test(name));
+  return settings.some(({ name, value }) => value && isSecret(name, value));
 }

@@ -11,7 +11,8 @@ import { type ComposeError, ErrorCollector } from "./errors";
 import { TooLarge } from "./limits";
 import type { Disk } from "./load/disk";
 import { type Loaded, loadSources, type Sources } from "./load/sources";
-import { type LookUp, passwordsIn, plainValues } from "./load/variables";
+import type { LookUp } from "./load/variables";
+import { passwordsIn, plainValues } from "./secrecy";
 import { selectServices } from "./select";
 import type { ComposeFile, Service } from "./table";
 import type { Build } from "./translate/builds";
@@ -48,6 +49,8 @@ export interface Compose {
   readonly passwords: (readonly [name: string, value: string])[];
   /** The absolute paths of the local files that contain secrets. */
   readonly secretFiles: string[];
+  /** The absolute paths of the local files that are mounted, alone or with their folder. */
+  readonly mountedFiles: string[];
   /** Those of `secretFiles` that were read as env files. */
   readonly envFiles: string[];
   /** Those of `secretFiles` that are the `file` of a secret. */
@@ -106,6 +109,7 @@ const EMPTY_STACK: Omit<Compose, "errors"> = {
   plain: [],
   passwords: [],
   secretFiles: [],
+  mountedFiles: [],
   envFiles: [],
   declaredSecrets: [],
   envEntries: [],
@@ -256,7 +260,14 @@ function secretsOf(
   disk: Disk,
 ): Pick<
   Compose,
-  "hidden" | "plain" | "passwords" | "secretFiles" | "envFiles" | "declaredSecrets" | "envEntries"
+  | "hidden"
+  | "plain"
+  | "passwords"
+  | "secretFiles"
+  | "mountedFiles"
+  | "envFiles"
+  | "declaredSecrets"
+  | "envEntries"
 > {
   const envFiles = [...disk.envPaths];
   const declaredSecrets = Object.values(file.secrets ?? {}).flatMap(secret =>
@@ -271,6 +282,7 @@ function secretsOf(
       ...declaredSecrets,
       ...[...uploads.secretFiles].map(upload => path.resolve(upload)),
     ],
+    mountedFiles: uploads.files.map(upload => path.resolve(upload)),
     envFiles,
     declaredSecrets,
     envEntries: disk.values,

@@ -3,7 +3,7 @@
  * errors.
  */
 import { leadingUnset } from "./error-markers";
-import { isOptional } from "./load/variables";
+import { isOptional } from "./secrecy";
 import type { TranslationContext } from "./translate/context";
 import { isTree, mapValues, type Tree } from "./tree";
 

@@ -1,55 +1,72 @@
-/** Tells real secrets from those that others know. `init` and the checks of a deployment share these definitions. */
+/** Tells real secrets from those that others know. `init`, `staging` and the checks of a deployment share these definitions. */
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
 
 import { SAMPLE_NAME } from "./load/env-file";
+import { isOrdinaryText } from "./ordinary-text";
+import { isForBrowsers, isNamedSecret, standsForNone } from "./secrecy";
 import { unlessUnreadable } from "./translate/folders";
 
-export const SECRET = /(PASS(WORD|WD)?|PWD|SECRET|TOKEN|KEY|KEY_BASE|SALT)$/i;
-/** Matches the names of variables that are public by design, such as API keys for the browser. */
-export const PUBLIC_NAME = /public|publishable|site_?key|^(vite|react_app|vue_app|gatsby)_/i;
-/** A key that only the application itself checks, so that any random value works. */
-export const SIGNING_KEY =
+const SIGNING_KEY =
   /^((DJANGO|FLASK|APP|JWT|JWT_ACCESS|SESSION|COOKIE|AUTH|NEXTAUTH|BETTER|REFRESH|FORGOT|CONFIRM_EMAIL)_)*SECRET(_KEY(_BASE)?)?$/;
-export const PLACEHOLDER = /change|example|sample|replace|your|dummy|xxx|^<.*>$/i;
-const SAMPLE_SECRET = /password|insecure|secret|laptop|12345|(\b|_)(dev|local|test)/i;
+/** The variables with which the official images of data stores create a login. */
+export const SERVER_PASSWORD = /^(POSTGRES|MYSQL|MARIADB|MONGO|REDIS|RABBITMQ)\w*_PASS(WORD)?$/;
+
+const REQUEST_TO_CHANGE = new RegExp(
+  [
+    "(?<!ex)change|example|sample|replace|placeholder|dummy|your|xxx|insecure",
+    "(?<![a-z])(todo|tbd|insert|generate|(update|set|fill|fix|edit|modify)[-_ ]?(me|this))",
+    "(key|token|secret|password|goes)[-_ ]?here$|^<.*>$",
+  ].join("|"),
+  "i",
+);
+/** A value that consists only of these words is among the first that an attacker tries. */
+const GUESSABLE =
+  /^(pass(w[o0]rd)?|secret|admin|root|default|test|demo|dev|local|key|token|my|some|super|top|very|strong|random|master|not|so|1234\d*|123|[-_ !])+$/i;
+const SAMPLE_SECRET = /password|secret|laptop|12345|(\b|_)(dev|local|test)/i;
 /** A random key may contain a short word by chance. */
 const GENERATED = /^(?!.*insecure)(?=(.*\d[a-z]){3}).{20}|^[\da-f]{32,}$/i;
-/** Matches switches, paths and references, which variables with a secret's name may also have. */
-export const NO_SECRET = /^(null|true|false|yes|no|\d?|\/.*|\$\{.*)$/i;
 
-const saysSample = (value: string): boolean =>
-  !GENERATED.test(value) && (SAMPLE_SECRET.test(value) || PLACEHOLDER.test(value));
+/** Returns whether a value asks to be replaced, as `change-me` does. */
+export function isPlaceholder(value: string): boolean {
+  const rest = value.replace(/x{3,}|X{3,}/, "").replace(/EXAMPLE(KEY)?$/, "");
+  return REQUEST_TO_CHANGE.test(value) && !GENERATED.test(value) && isOrdinaryText(rest.toLowerCase());
+}
 
-/** Returns whether a value looks like a placeholder, or occurs in `publicText`, which others can read. */
-export const isKnownToOthers = (value: string, publicText = ""): boolean =>
-  !NO_SECRET.test(value) && (saysSample(value) || publicText.includes(value));
-
-/** Returns the password in a URL or a connection string. */
-export const passwordIn = (text: string): string | undefined =>
-  (/:\/\/[^/:]*:(.*)@/.exec(text) ?? /\b(?:password|pwd)=([^;&\s]+)/i.exec(text))?.[1];
-
-/** Returns whether both the name and the value of a variable say that it is a real secret. */
-export function isConfidential(name: string, value: string): boolean {
-  const password = passwordIn(value);
-  const secret = password ?? value;
-  const isPlaceholder = PLACEHOLDER.test(secret) && !/\d/.test(secret);
-  // A key in base64 may begin like a path.
-  const isRandom = GENERATED.test(secret) && !/\s|:\/\/|^\/[a-z]+\//.test(secret);
-  if (PUBLIC_NAME.test(name) || isPlaceholder || (NO_SECRET.test(secret) && !isRandom)) return false;
-
-  if (password !== undefined) return true;
-  // `SORT_KEY=created` is no secret, but `DB_PASSWORD=hunter` is one.
-  if (SECRET.test(name)) return secret.length >= (/KEY$/i.test(name) ? 8 : 6);
-  return /secret|token|password|private_?key/i.test(name) && (isRandom || secret.includes("PRIVATE KEY"));
+/** Returns whether a variable is a key that only the application itself checks, so that any random value works. */
+export function isSigningKey(name: string, value = ""): boolean {
+  if (SIGNING_KEY.test(name)) return value === "" || isNamedSecret(name, value);
+  // The keys of Laravel and AdonisJS are long. Other applications have a short public ID under the same name.
+  return name === "APP_KEY" && (value.startsWith("base64:") || value.length >= 32 || isPlaceholder(value));
 }
 
 /**
- * Returns how many random bytes, in hex, replace a key. Some applications accept only a key of exactly 32 characters, as
- * Laravel does.
+ * Returns whether a secret has a placeholder or a well-known word as its value.
+ * @param isInternal - Whether only a data store of the stack checks the secret. A well-known word is then a choice.
  */
-export const keyBytesFor = (name: string, old = ""): number =>
-  name === "APP_KEY" || old.length === 32 ? 16 : 32;
+export function isSampleSecret(name: string, value: string, isInternal = false): boolean {
+  if (!isNamedSecret(name, value) || isForBrowsers(name)) return false;
+  return isPlaceholder(value) || (!isInternal && name !== "APP_KEY" && GUESSABLE.test(value));
+}
+
+/** Returns whether a value is no secret, but a switch, a reference or the path of a secret's file. */
+export const isNoSecret = (value: string): boolean => standsForNone(value) || /^(\/|\$\{)/.test(value);
+
+/** Returns whether a value looks like a sample, or occurs in `publicText`, which others can read. */
+export function isKnownToOthers(value: string, publicText = ""): boolean {
+  const saysSample = !GENERATED.test(value) && (SAMPLE_SECRET.test(value) || REQUEST_TO_CHANGE.test(value));
+  return !isNoSecret(value) && (saysSample || GUESSABLE.test(value) || publicText.includes(value));
+}
+
+/**
+ * Returns how many random bytes, in hex, replace a secret. Some applications accept only a key of exactly 32 characters, as
+ * Laravel does, and many limit the length of a password.
+ */
+export function keyBytesFor(name: string, old = ""): number {
+  if (/(?<!\d)64(?!\d)/.test(old) && isPlaceholder(old) && name !== "APP_KEY") return 32;
+  const isShort = name === "APP_KEY" || old.length === 32 || /(?<!\d)32\W?char/i.test(old);
+  return isShort || /PASS|PWD?$/i.test(name) ? 16 : 32;
+}
 
 /** Returns a folder's sample env files, such as `.env.example`. */
 export const samplesIn = (folder: string): string[] =>

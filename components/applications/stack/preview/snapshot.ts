@@ -16,8 +16,14 @@ import type {
 } from "../../../last-state/stacks";
 import { isEnvFile, parseEnvFile } from "../compose/load/env-file";
 import { getOwnProperty, isTree, listOf, mapValues, type Tree, treeOf } from "../compose/tree";
+import { COMPLETE_LIST } from "../hazard";
 
-const EMPTY_SNAPSHOT: Snapshot = { services: {}, hazards: [], earlier_hazards: [], env_sources: [] };
+const EMPTY_SNAPSHOT: Snapshot = {
+  services: {},
+  hazards: [COMPLETE_LIST],
+  earlier_hazards: [],
+  env_sources: [],
+};
 
 /** Reduces a deployment to what a preview compares. The values of its services are replaced by hashes. */
 export function snapshotOf(deployment: Deployment): Snapshot {

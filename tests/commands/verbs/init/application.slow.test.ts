@@ -168,7 +168,7 @@ volumes: { modules: , logs: }`,
     ],
     [
       { "compose.yaml": built('restart: "no"') },
-      /stays down after a crash or a reboot.\n +Set `restart: unless-stopped`/,
+      /may stay down after a crash or a reboot.\n +Set `restart: unless-stopped`/,
     ],
     [{ "compose.yaml": built("environment: [APP_ENV=local]") }, /NO PRODUCTION MODE.* in APP_ENV/],
   ])("%j gets the warning %s", async (files, warning) => {

@@ -308,3 +308,57 @@ withPulumi(
   },
   LIMIT,
 );
+
+withPulumi(
+  "staging gets no ignored file of production, and no value with a secret's word in its name",
+  () => {
+    production(
+      {
+        "compose.yaml": `services:
+  web:
+    image: shop
+    env_file: app.env
+    configs: [settings, mail]
+    volumes: ["./conf:/etc/shop:ro"]
+  db: { image: "postgres:17", env_file: app.env }
+configs: { settings: { file: settings.toml }, mail: { file: mail.toml } }
+`,
+        ".gitignore": "app.env\n*.toml\n",
+        "app.env":
+          "POSTGRES_PASSWORD=LIVE8fK2xQ\nDATABASE_URL=postgres://shop:${POSTGRES_PASSWORD}@db/shop\nADMIN_PASSWORD_2=LIVE\nMAIL_LOGIN=orders:LIVE\nMODE=fast\n",
+        "settings.toml": "payments = LIVE",
+        "mail.toml": "relay = LIVE",
+        "own.toml": "relay = own",
+        "conf/local.toml": "reports = LIVE",
+        "conf/shared.ini": "color = red",
+      },
+      {},
+    );
+    const output = shell("swarm staging", { STAGING_MAIL_TOML: "own.toml" });
+    const { all, mounted } = readStaging();
+    expect(all).not.toContain("LIVE");
+    expect(mounted).toEqual(expect.arrayContaining(["relay = own", "color = red"]));
+    expect(output).toMatch(/Empty .*settings\.toml/);
+    expect(output).toMatch(/Copied +MODE$/m);
+  },
+  LIMIT,
+);
+
+withPulumi(
+  "a value that YAML has converted is refused as in a preview",
+  () => {
+    const variables = { TAG: "1.10", OPENED: "2026-03-04", COUNT: 12 };
+    production(
+      { "compose.yaml": "services: { web: { image: shop } }" },
+      { stacks: { shop: { compose: "compose.yaml", variables } } },
+    );
+    const output = shell(`sed -i 's/TAG: .*/TAG: 1.10/; s/OPENED: .*/OPENED: 2026-03-04/' Pulumi.prod.yaml
+      ! swarm staging 2>&1`);
+    expect(output.match(/\w+: is written as \S+/g)?.sort()).toEqual([
+      "OPENED: is written as 2026-03-04,",
+      "TAG: is written as 1.10,",
+    ]);
+    expect(existsSync(inStack("Pulumi.staging.yaml"))).toBe(false);
+  },
+  LIMIT,
+);

@@ -8,6 +8,7 @@ import {
   type RunOptions,
   unrecorded,
   useCheckout,
+  withFormerRules,
   withoutShop,
 } from "../../helpers/deployments";
 
@@ -248,4 +249,22 @@ test("a new Pulumi stack only warns if the swarm has its data or its services", 
   await expectWarning(options);
   swarmHas(["shop_web"], {});
   await expectWarning({ preview: true });
+});
+
+test("a writable folder of pictures is refused, unless it is only read, or 0.13.0 has deployed it", async () => {
+  const mount = (suffix: string, image = "shop:1") =>
+    commit({
+      "compose.yaml": `services: { web: { image: "${image}", volumes: ["./photos:/app/photos${suffix}"] } }`,
+      "photos/a.jpg": "picture",
+    });
+  mount("", "nginx:1");
+  const served = await deployShop();
+  mount(":ro");
+  const readOnly = await deployShop();
+  expect([served.refusal, readOnly.refusal]).toEqual([undefined, undefined]);
+
+  mount("");
+  expect((await deployShop()).refusal).toMatch(/photos looks like a folder for uploads.*named volume.*`:ro`/);
+  const hotfix = await deployShop({ last: withFormerRules(served) });
+  expect([hotfix.refusal, hotfix.warnings.join()]).toEqual([undefined, expect.stringContaining("uploads")]);
 });

@@ -16,6 +16,7 @@ import {
   type RunOptions,
   unrecorded,
   useCheckout,
+  withFormerRules,
 } from "../../helpers/deployments";
 
 useCheckout();
@@ -181,4 +182,52 @@ test("`status` repeats the line of the last deployment", async () => {
     /^Warning: stack shop: services.web: the value of SECRET_KEY_BASE is in compose.yaml/m,
   );
   expect(await statusAfter(RANDOM)).not.toContain("SECRET_KEY_BASE");
+});
+
+test.each(["True", 1, "t"])("traefik.enable: %s makes a service public", async value => {
+  write({ web: { ...WITH_DEFAULT, deploy: { labels: { "traefik.enable": value } } } });
+  expect((await deployShop()).refusal).toContain("forge logins");
+});
+
+describe("a placeholder under another secret's name", () => {
+  const app = (value: string) => ({ image: "web", environment: { ADMIN_PW: value } });
+  const db = (value: string) => ({ image: "postgres:17", environment: { POSTGRES_PASSWORD: value } });
+  const SAMPLE = "the value of ADMIN_PW is a sample";
+
+  test.each([
+    { web: { ...app("change-me"), ...PUBLIC } },
+    { web: { ...app("password"), ...PUBLIC } },
+    { web: { ...app("change-me"), ...PUBLIC }, db: db("change-me") },
+    { nginx: { image: "nginx:1", depends_on: ["app"], ...PUBLIC }, app: app("change-me") },
+  ])("is refused in a public service (%#)", async services => {
+    write(services);
+    expect((await deployShop()).refusal).toContain(SAMPLE);
+  });
+
+  test.each([
+    {
+      web: { image: "web", depends_on: ["db", "app"], ...PUBLIC },
+      db: db("change-me"),
+      app: app("change-me"),
+    },
+    { web: { ...app("password"), ...PUBLIC }, db: db("password") },
+  ])("is accepted if visitors cannot try it (%#)", async services => {
+    write(services);
+    const { refusal, warnings } = await deployShop();
+    expect([refusal, warnings.join()]).toEqual([undefined, expect.not.stringContaining("sample")]);
+  });
+
+  test("only warns if 0.13.0 has deployed it, but not if it is new", async () => {
+    write({ web: { ...app("change-me"), ...PUBLIC } });
+    const consent = { variables: { ADMIN_PW: pulumi.secret("change-me") } };
+    const old = withFormerRules(await deployShop({ args: consent }));
+
+    write({ web: { ...app("change-me"), ...PUBLIC, image: "web:2" } });
+    const hotfix = await deployShop({ last: old });
+    for (const run of [hotfix, await deployShop({ last: hotfix })])
+      expect([run.refusal, run.warnings.join()]).toEqual([undefined, expect.stringContaining(SAMPLE)]);
+
+    write({ web: { ...app("your-password"), ...PUBLIC } });
+    expect((await deployShop({ last: old })).refusal).toContain(SAMPLE);
+  });
 });

@@ -83,38 +83,3 @@ function closingBraceIndex(text: string, start: number): number {
   }
   return last;
 }
-
-const SECRET_NAME =
-  /pass|pwd|pw$|secret|token|key|credential|auth|private|salt|pepper|seed|pin$|code$|licen[cs]e/i;
-/** Matches values that look harmless: a word, a port, a host name, a version or a path. */
-const PLAIN_VALUE =
-  /^([a-z]{1,15}([_-][a-z]{1,15})*|\d{1,5}|[a-z\d-]{1,15}(\.[a-z\d-]{1,15})+|\.?(\/[a-z.-]{1,15})+\/?)$/i;
-
-/**
- * Matches the names of variables that say where data is stored, such as `DATABASE_URL`. If such a variable is empty, an
- * application may silently use a local database or folder instead of the real one.
- */
-const DATA_NAME = /(database|db|postgres\w*|mysql|mongo\w*)_?(ur[il]|host)|dsn|connection_?string|^pgdata$/i;
-
-/** Returns whether an unset variable may default to empty, because its name suggests neither a secret nor a database. */
-export const isOptional = (name: string): boolean => !SECRET_NAME.test(name) && !DATA_NAME.test(name);
-
-/** Returns the env file entries whose names suggest a password or another secret. */
-export const passwordsIn = (entries: readonly (readonly [string, string])[]): (readonly [string, string])[] =>
-  entries.filter(([name]) => SECRET_NAME.test(name));
-
-/**
- * Returns the env file values that are clearly not secrets, judging by both name and value. They are not masked,
- * because masking common words would garble error messages.
- */
-export function plainValues(entries: readonly (readonly [string, string])[]): string[] {
-  const secret = new Set(passwordsIn(entries).map(([, value]) => value));
-  // As in `MAIL_PASSWORD=null`, these words stand for no password.
-  for (const word of ["null", "true", "false"]) secret.delete(word);
-  const hasMixedCase = (value: string) => /[a-z].*[A-Z]/.test(value);
-  return entries
-    .map(([, value]) => value)
-    .filter(
-      value => !secret.has(value) && value.length < 256 && PLAIN_VALUE.test(value) && !hasMixedCase(value),
-    );
-}

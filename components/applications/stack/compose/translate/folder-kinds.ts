@@ -8,7 +8,7 @@ import { within } from "../load/disk";
 import type { Service } from "../table";
 import { TOO_LARGE } from "./contents";
 import type { TranslationContext } from "./context";
-import { filesToUpload, foldersAbove, hasFiles, statsOf, unlessUnreadable } from "./folders";
+import { CODE_FILE, filesToUpload, foldersAbove, hasFiles, statsOf, unlessUnreadable } from "./folders";
 import { digest } from "./uploads";
 
 export type Mount = NonNullable<Service["volumes"]>[number];
@@ -21,6 +21,16 @@ const DATA_TARGET = /^\/var\/(lib|log|spool)(\/[^/]+)?$/;
 export const DATABASE_FILE = /\.(db|sqlite3?)$/;
 const DATA_FILE =
   /\.(db|sqlite3?|rdb|aof|wal|ldb|mdb|wt|ibd|log|lock|pid|dump|bak)$|\/(PG_VERSION|ibdata1|WiredTiger|acme\.json|LOCK)$/;
+
+const MEDIA_FILE =
+  /\.(jpe?g|png|gif|webp|avif|heic|bmp|tiff?|svg|pdf|docx?|xlsx?|pptx?|od[tsp]|epub|mp[34]|m4a|wav|ogg|mov|webm|zip)$/i;
+
+/** Returns whether most of a folder's files are pictures or documents, as in a folder to which users upload files. */
+export function looksLikeUploads(files: readonly string[]): boolean {
+  const visible = files.filter(file => !path.basename(file).startsWith("."));
+  const isSite = visible.some(file => CODE_FILE.test(file) || /\.(html?|css)$/.test(file));
+  return !isSite && 2 * visible.filter(file => MEDIA_FILE.test(file)).length > visible.length;
+}
 
 /**
  * Returns whether a mount's source is a path on the machine that runs Pulumi. load/layer.ts has prefixed such paths with

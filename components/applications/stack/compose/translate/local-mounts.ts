@@ -16,6 +16,7 @@ import {
   type FolderKinds,
   isLocal,
   keyOf,
+  looksLikeUploads,
   type Mount,
 } from "./folder-kinds";
 import {
@@ -28,6 +29,7 @@ import {
   MAX_FOLDER_BYTES,
   statsOf,
 } from "./folders";
+import { PROXY_SOFTWARE } from "./routes";
 import { exportAdvice, REMOVE_SOURCE } from "./source-mounts";
 import type { Upload, Uploads } from "./uploads";
 
@@ -37,6 +39,8 @@ import type { Upload, Uploads } from "./uploads";
  */
 const FILE_NAME =
   /(\.(cfg|cnf|conf|crt|env|html|ini|js|json|key|pem|php|properties|py|sh|sql|toml|txt|xml|ya?ml)|\/Caddyfile)$/;
+
+export const READ_ONLY_UPLOADS = "read-only-uploads";
 
 /** A mounted local folder that becomes a named volume on the swarm. */
 export interface Folder {
@@ -314,7 +318,18 @@ export class LocalMounts {
 
     const key = keyOf(displayPath);
     const volume = `${this.translation.stack}_${key}`;
-    if (!bind.isSource)
+    const image = getOwnProperty(this.file.services, service)?.image ?? "";
+    if (looksLikeUploads(paths) && !hasConfigTarget(mount) && !PROXY_SOFTWARE.test(path.basename(image)))
+      this.translation.addHazard({
+        rule: READ_ONLY_UPLOADS,
+        service,
+        subject: target,
+        path: list,
+        reason: `${displayPath} looks like a folder for uploads, but a local folder is read-only on a swarm. Mount a named volume at ${target} instead, and copy existing files into it with \`digitalocean-swarm volumes import\`. If the service only reads the files, add \`:ro\``,
+        isNewlyKnown: true,
+        wasIn: deployed => deployed.hasSameSetting("volumes"),
+      });
+    else if (!bind.isSource)
       this.warnOnce(
         bind,
         `${text}, ${readOnlyWarning(bind)}. If the swarm already has the volume ${volume}, that volume is mounted instead`,

@@ -6,7 +6,7 @@ import { ROUTES_LABEL } from "../../../../network/ingress";
 import type { DeployedBefore } from "../../hazard";
 import { listOf, mapValues, type Tree, treeOf } from "../tree";
 import type { TranslationContext } from "./context";
-import { routerOfUrl } from "./routes";
+import { isRouted, routerOfUrl } from "./routes";
 
 /** The types of Traefik's middlewares that keep visitors out, in lower case. */
 const GUARD_TYPES = ["basicauth", "digestauth", "forwardauth", "ipallowlist", "ipwhitelist"];
@@ -165,7 +165,7 @@ class TraefikLabels {
   private flawOf(router: Definition): string | undefined {
     const { service, isDeployed } = router;
     if (!isDeployed) return `which is in the \`labels\` of ${service}, where Traefik does not read it`;
-    if (!/^(true|t|1)$/i.test(this.deployLabel(service, "traefik.enable")))
+    if (!isRouted(treeOf(treeOf(this.services[service]?.deploy).labels)))
       return `which is in the labels of ${service}, a service without \`x-ports\``;
 
     // A service without `x-ports` may rely on Traefik's default rule.

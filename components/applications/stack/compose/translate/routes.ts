@@ -10,12 +10,22 @@ const LONGEST_PATH = 200;
  */
 const WILDCARD_PRIORITY = -1000;
 
+/** Matches the names of programs that only pass requests on, or serve files. */
+export const PROXY_SOFTWARE =
+  /(?<![a-z])(nginx|openresty|caddy|traefik|haproxy|httpd|envoy|proxy|gateway)(?![a-z])/i;
+
 interface Route {
   readonly host: string;
   /** The URL path: either empty, or with a leading slash and no trailing slash. */
   readonly path: string;
   readonly port: string;
 }
+
+/** Returns whether Traefik routes a service with these labels. It ignores the case of a label's name, and parses the value as Go does. */
+export const isRouted = (labels: Readonly<Record<string, unknown>> = {}): boolean =>
+  Object.entries(labels).some(
+    ([key, value]) => key.toLowerCase() === "traefik.enable" && /^(true|t|1)$/i.test(String(value).trim()),
+  );
 
 /** Collects the `x-ports` routes of one stack, and detects duplicates. */
 export class Routes {
@@ -62,7 +72,7 @@ export class Routes {
     };
     const isNeedless = (key: string, value: unknown) =>
       service.deploy?.labels?.[key] === value ||
-      (key === "traefik.enable" && value === (routes.length > 0 ? "true" : "false"));
+      (key === "traefik.enable" && isRouted({ [key]: value }) === routes.length > 0);
     const written = Object.entries(service.labels ?? {}).filter(
       ([key, value]) => /^traefik\./i.test(key) && !isNeedless(key, value),
     );

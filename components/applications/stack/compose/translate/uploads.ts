@@ -35,6 +35,11 @@ export class Uploads {
     private readonly translation: TranslationContext,
   ) {}
 
+  /** The paths of all uploaded files. */
+  public get files(): string[] {
+    return [...this.byFile.keys()];
+  }
+
   /**
    * Adds a file as a config, or as a secret if it is stored, looks like a key or contains a password. Reports an error if it cannot be
    * read.

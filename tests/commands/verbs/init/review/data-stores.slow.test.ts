@@ -76,23 +76,3 @@ test("a database whose volume is left out gets a warning", async () => {
   await interview({ "compose.yaml": built("", "db: { image: postgres },") }, { Apply: ["1"] });
   expect(printed).toContain("db: is a database without a volume, so its DATA IS LOST");
 });
-
-test.each([
-  ["image: postgres", [], "dnsrr"],
-  ['image: redis, ports: ["6379:6379"]', [], "dnsrr"],
-  ['image: redis, ports: ["6379:6379"]', ["1"], undefined],
-  ["image: redis, deploy: { endpoint_mode: vip }", [], "vip"],
-  ["image: redis, command: redis-cli monitor", [], undefined],
-])("{%s} without the changes %j gets the endpoint mode %s", async (keys, Apply, mode) => {
-  const { services } = await interview({ "compose.yaml": built("", `db: { ${keys} },`) }, { Apply });
-  expect((services.db?.deploy as { endpoint_mode?: string } | undefined)?.endpoint_mode).toBe(mode);
-});
-
-test("a data store behind nginx keeps its virtual IP, because nginx resolves a name only once", async () => {
-  const others = `db: { image: postgres }, search: { image: getmeili/meilisearch },
-    proxy: { image: nginx, volumes: ["./site.conf:/etc/nginx/conf.d/site.conf:ro"] },`;
-  const files = { "compose.yaml": built("", others), "site.conf": "proxy_pass http://search:7700;" };
-  const { services } = await interview(files, {}, { yes: true, registryUser: "none" });
-  expect(services.db?.deploy).toMatchObject({ endpoint_mode: "dnsrr" });
-  expect(JSON.stringify(services.search)).not.toContain("dnsrr");
-});

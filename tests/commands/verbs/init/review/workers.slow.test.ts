@@ -101,7 +101,7 @@ test.each([
   ["python manage.py run_huey", "python", "SIGINT"],
   ["php artisan horizon", "php:8-fpm", "SIGTERM"],
 ])("%s in %s is stopped with %s", async (command, base, signal) => {
-  const files = { Dockerfile: APP.Dockerfile.replace("node", base) };
+  const files = { Dockerfile: APP.Dockerfile.replace("node", `${base}\nRUN install pcntl`) };
   expect(await stopOf(`command: "${command}"`, files)).toEqual({ command, grace: "5m", signal });
 });
 
@@ -130,4 +130,22 @@ test.each([
   await stopOf(`command: [bash, -c, ${JSON.stringify(script)}]`, {}, "worker");
   expect(printed).toContain("stop_grace_period");
   expect(printed).not.toContain("`exec`");
+});
+
+test.each([
+  ["huey_consumer shop.huey --graceful-signal=TERM --shutdown-timeout=600", undefined, "610s"],
+  ["huey_consumer shop.huey -g TERM", undefined, "5m"],
+  ["huey_consumer shop.huey -g INT", "SIGINT", "5m"],
+  ["env TERM_CHILD=1 rake resque:work", undefined, "5m"],
+])("%s gets the signal %s and %s", async (command, signal, grace) => {
+  expect(await stopOf(`command: ${command}`)).toMatchObject({ signal, grace });
+});
+
+test.each([
+  ["pdo_mysql", undefined],
+  ["pdo_mysql pcntl", "5m"],
+])("Laravel in the official image with %s gets the grace period %s", async (extensions, grace) => {
+  const Dockerfile = `FROM php:8.4-apache\nRUN docker-php-ext-install ${extensions}\nCOPY . .`;
+  expect(await stopOf("command: php artisan queue:work", { Dockerfile })).toMatchObject({ grace });
+  expect(printed.includes("lacks the PHP extension pcntl")).toBe(grace === undefined);
 });

@@ -101,20 +101,18 @@ test("an empty password is generated once the user names the client's variable",
   expect(printed).not.toContain("Left for you");
 });
 
-test("a password that stays empty is in the closing list", async () => {
-  await interview({
-    "compose.yaml": built("env_file: .env", database("env_file: .env")),
-    ".env": "POSTGRES_HOST=db\nPOSTGRES_PASSWORD=",
-  });
-  expect(printed).toMatch(/Left for you.*\n +db: POSTGRES_PASSWORD is empty/);
-});
+test("a password that stays empty stops `init`", () =>
+  expect(
+    interview({
+      "compose.yaml": built("env_file: .env", database("env_file: .env")),
+      ".env": "POSTGRES_HOST=db\nPOSTGRES_PASSWORD=",
+    }),
+  ).rejects.toThrow("db: POSTGRES_PASSWORD is empty, so the database would not start"));
 
 test("a URL that the user names is not replaced by the bare password", async () => {
-  const { containers } = await interview(
-    { "compose.yaml": built('environment: ["DATABASE_URL=postgres://db/shop"]', EMPTY) },
-    { "To generate": ["DATABASE_URL"] },
-  );
-  expect(containers.web?.environment).toEqual({ DATABASE_URL: "postgres://db/shop" });
+  const files = { "compose.yaml": built('environment: ["DATABASE_URL=postgres://db/shop"]', EMPTY) };
+  await expect(interview(files, { "To generate": ["DATABASE_URL"] })).rejects.toThrow("is empty");
+  expect(printed).toContain("name a variable that takes only the password");
 });
 
 test("a password stays if a backup tool has it under an unknown name", async () => {
@@ -198,9 +196,9 @@ test.each([
   ["image: files", "open", true],
   ["build: .", "close", true],
 ])(
-  "for {%s} and the answer %s to its port, a sample password gets a warning: %s",
+  "for {%s} and the answer %s to its port, a committed password gets a warning: %s",
   async (keys, answer, warns) => {
-    const other = `files: { ${keys}, ports: ["2222:22"], environment: [LOGIN_PASSWORD=changeme] },`;
+    const other = `files: { ${keys}, ports: ["2222:22"], environment: [LOGIN_PASSWORD=sunflower] },`;
     await interview({ "compose.yaml": built("", other) }, { "Port 2222": [answer] });
     expect(printed.includes("secrets in LOGIN_PASSWORD")).toBe(warns);
   },

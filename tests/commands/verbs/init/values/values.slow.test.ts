@@ -251,22 +251,14 @@ describe("switches and keys", () => {
     ports: ["8000:8000"]
     environment: [ENVIRONMENT=DEVELOPMENT, FRONTEND_URL=http://0.0.0.0:8000, APP_URL=http://shop.test, SMTP_PORT=587]
     volumes: [./shop.db:/app/shop.db]
-  db: { image: postgres, environment: [POSTGRES_PASSWORD=], volumes: [./db:/var/lib/postgresql/data] }`,
+  db: { image: postgres, volumes: [./db:/var/lib/postgresql/data] }`,
       },
       {},
       { yes: true },
     );
 
     const warnings = printed.match(/^warning: .*/gm)?.join("\n");
-    for (const name of [
-      "VITE_API_URL",
-      "ENVIRONMENT",
-      "FRONTEND_URL",
-      "APP_URL",
-      "SMTP_PORT",
-      "shop.db",
-      "POSTGRES_PASSWORD is empty",
-    ])
+    for (const name of ["VITE_API_URL", "ENVIRONMENT", "FRONTEND_URL", "APP_URL", "SMTP_PORT", "shop.db"])
       expect(warnings).toContain(name);
   });
 });

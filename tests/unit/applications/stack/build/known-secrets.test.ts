@@ -1,4 +1,3 @@
-import { isConfidential } from "../../../../../components/applications/stack/compose/weak-secrets";
 import type { Contents } from "../../../helpers/compose/folder";
 import {
   commit,
@@ -7,6 +6,7 @@ import {
   type RunOptions,
   unrecorded,
   useCheckout,
+  withFormerRules,
 } from "../../../helpers/deployments";
 
 useCheckout();
@@ -123,20 +123,28 @@ test.each<[string, Contents]>([
   expect(await up(files)).toMatchObject({ built: ["web"] });
 });
 
-test.each([
-  ["DB_PASSWORD", "hunter", true],
-  ["AWS_SECRET_ACCESS_KEY", "/Jalr7XUtn4FEMI9K7MDENG3bPxRfi5CY", true],
-  ["GITHUB_TOKEN_FOR_CI", "ghp_1a2b3c4d5e6f7g8h9i0j", true],
-  ["CONNECTION", "Server=db;Password=hunter2", true],
-  ["API_KEY", "your-api-key", false],
-  ["MAIL_PASSWORD", "null", false],
-  ["SORT_KEY", "created", false],
-  ["SSL_KEY", "/etc/ssl/private/site.key", false],
-  ["TOKEN_URL", "https://login.example.com/1a2b3c4d/token", false],
-  ["RECAPTCHA_SITE_KEY", "6Le1a2b3c4d5e6f7g8h9i0j", false],
-  ["KEYCLOAK_REALM", "customers", false],
-  ["DATABASE_URL", "postgres://shop:${PASSWORD}@db/shop", false],
-])("%s=%s is a secret: %s", (name, value, expected) => expect(isConfidential(name, value)).toBe(expected));
+test.each(["DB_PW=hunter", "GPG_PASSPHRASE=four plain words here", `MAILGUN=${TOKEN}`, "DB_PASSWORD=root"])(
+  "%s is kept out of a new image, but only warns if 0.13.0 may have built it in",
+  async line => {
+    const files = { ".env": line };
+    expect(await up(files)).toMatchObject({
+      refusal: expect.stringContaining("copies .env") as string,
+      built: [],
+    });
+
+    const clean = await up({ ".env": "" });
+    expect((await up(files, { last: clean })).refusal).toContain("copies .env");
+
+    const hotfix = await up(files, { last: withFormerRules(clean) });
+    for (const run of [hotfix, await up(files, { last: failed(hotfix) }), await up(files, { last: hotfix })])
+      expect([run.refusal, run.warnings.join()]).toEqual([undefined, expect.stringContaining("copies .env")]);
+  },
+);
+
+test.each([{}, WITH_ARGUMENT])("a secret that 0.13.0 would have refused stays refused (%#)", async files => {
+  const last = withFormerRules(await up({ ".env": "" }));
+  expect((await up(files, { last })).refusal).toContain("MAIL_KEY");
+});
 
 test.each([{}, WITH_ARGUMENT])(
   "a secret that 0.12.0 has built in only warns, also in a worker (%#)",
