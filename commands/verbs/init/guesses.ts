@@ -41,7 +41,15 @@ export const QUEUE_WORKER = word(
 /** Programs that come with a queue, but run no jobs. */
 export const BESIDE_WORKER = word("beat|flower|dashboard|board|monitor|exporter|ui|web");
 export const ONE_OFF = word(
-  "migrat\\w*|init\\w*|setup|seed\\w*|bootstrap|install\\w*|prepare|create\\w*|collectstatic|loaddata|fixtures?|import|upgrade|build|once|flyway|liquibase|alembic|certbot|chown|chmod|mkdir|cp|echo|curl|mc",
+  [
+    "migrat\\w*|init\\w*|setup|seed\\w*|bootstrap|install\\w*|prepare|create\\w*|upgrade|once|flyway|liquibase|alembic",
+    "collectstatic|loaddata|fixtures?|import|build|precompile|backup|dump|restore|db[: ](push|schema|reset|drop)",
+    "(rails|rake) \\w+:\\w+|certbot|chown|chmod|mkdir|cp|echo|curl|mc",
+  ].join("|"),
+);
+/** These words outrank those of `ONE_OFF`. */
+export const LONG_RUNNING = word(
+  "[gu]+nicorn|uvicorn|uwsgi|daphne|puma|serve|server|runserver|start|daemon|work|worker|consumer|scheduler|beat|crond?|(index|main|app)\\.[cm]?js",
 );
 export const FRONT = word("front|frontend|client|ui|web|www|site");
 /** Debuggers and live reloading. */
@@ -113,15 +121,22 @@ export const OUTSIDE_SECRET = word(
   [
     "api_?(key|token|secret)|access_(key|token)|(client|consumer)_(secret|key)|(bot|auth)_token|licen[cs]e",
     "smtp|imap|e?mail(er)?|oauth2?|oidc|saml|ldap|sso|s3|spaces|r2|(re|h)?captcha|turnstile",
+    "rails_master|private_key|vapid",
+  ].join("|"),
+);
+export const VENDOR = word(
+  [
     "aws|azure|gcp|google|gmail|github|gitlab|apple|microsoft|facebook|twitter|linkedin|discord|slack|telegram",
-    "stripe|paypal|paddle|braintree|razorpay|plaid|shopify|sendgrid|mailgun|mailchimp|postmark|resend|brevo|twilio",
-    "openai|anthropic|gemini|sentry|datadog|new_?relic|algolia|cloudinary|cloudflare|mapbox|maxmind|pusher",
-    "auth0|okta|clerk|firebase|fcm|apns|vapid|dropbox|hubspot|zoom|spotify|rails_master|private_key",
+    "stripe|paypal|paddle|braintree|razorpay|paystack|mollie|adyen|klarna|plaid|shopify",
+    "sendgrid|mailgun|mailchimp|mailjet|postmark|resend|brevo|twilio|pusher|fcm|apns",
+    "openai|anthropic|gemini|groq|mistral|hf|huggingface|replicate|pinecone",
+    "sentry|datadog|new_?relic|posthog|algolia|cloudinary|cloudflare|mapbox|maxmind",
+    "auth0|okta|clerk|firebase|supabase|dropbox|hubspot|notion|airtable|zoom|spotify",
   ].join("|"),
 );
 /** The variables that list the host names to which an application answers. */
 export const HOST_LIST =
-  /(ALLOWED|TRUSTED|PERMITTED|APP|APPLICATION|RAILS)_?(HOSTS|HOST_?NAMES)$|TRUSTED_DOMAINS$/i;
+  /^(?!.*(WEBHOOK|PROXY|IMAGE|OUTBOUND|FETCH|REDIRECT)).*((ALLOWED|TRUSTED|PERMITTED|APP|APPLICATION|RAILS)_?(HOSTS|HOST_?NAMES)|(TRUSTED|STATEFUL)_DOMAINS)$/i;
 export const OWN_ADDRESS =
   /ORIGINS?$|(^|_)(APP|SITE|PUBLIC|ROOT|EXTERNAL|FRONTEND|AUTH)_(BASE_)?UR[LI]$|^BASE_URL$/i;
 export const LOOPBACK = /^(localhost|127\.0\.0\.1|0\.0\.0\.0)$/;

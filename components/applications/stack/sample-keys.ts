@@ -21,6 +21,7 @@ import {
   samplesIn,
   SERVER_PASSWORD,
 } from "./compose/weak-secrets";
+import { wasKnownKey } from "./former-rules";
 import type { Hazard } from "./hazard";
 import { portsOf } from "./ports";
 
@@ -46,6 +47,11 @@ export function sampleKeyHazards(
   if (keys.length === 0) return [];
 
   const texts = publicTextsOf(sources, compose, merged);
+  // LEGACY: version 0.13.0 has recognized a route only by the exact label `traefik.enable: "true"`.
+  const hasOtherSpelling = Object.values(compose.file.services)
+    .map(({ deploy }) => treeOf(treeOf(deploy).labels))
+    .some(labels => isRouted(labels) && labels["traefik.enable"] !== "true");
+
   return keys.flatMap(key => {
     const { name, value, isSigning } = key;
     const [file] = [...texts].find(([, text]) => text.includes(value)) ?? [];
@@ -69,7 +75,7 @@ export function sampleKeyHazards(
       path: services.map(other => `services.${other}`).join(", "),
       reason,
       isAllowed,
-      isNewlyKnown: true,
+      isNewlyKnown: !isSigning || hasOtherSpelling || !wasKnownKey(name, value, file !== undefined),
       wasIn: deployed => {
         const wasInternal = deployed.definition && !isPublic(deployed.definition, open);
         const isOpened = wasInternal && isPublic(treeOf(compose.file.services[service]), open);

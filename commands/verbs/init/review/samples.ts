@@ -7,16 +7,22 @@ import {
   isSecretName,
   passwordIn,
 } from "../../../../components/applications/stack/compose/secrecy";
-import { isSampleSecret, isSigningKey } from "../../../../components/applications/stack/compose/weak-secrets";
+import {
+  endsWithSecret,
+  isSampleSecret,
+  isSigningKey,
+} from "../../../../components/applications/stack/compose/weak-secrets";
 import type { Draft } from "../draft/draft";
 import { groupByNameAndValue, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { namesOf, type Suggestion } from "../draft/suggestion";
 import { namesHost } from "../draft/view";
-import { DATA_STORE, LOCAL_ADDRESS, OUTSIDE_SECRET, OWN_SECRET } from "../guesses";
+import { DATA_STORE, LOCAL_ADDRESS, OUTSIDE_SECRET, OWN_SECRET, VENDOR } from "../guesses";
 import { textOf } from "../local-files";
 import { isDataStore } from "../site/fronts";
 import { type Password, replacementOf, weakPasswords } from "./passwords";
 import { randomKeyFor, sampleFilesOf } from "./secrets";
+
+const MIN_KEY_LENGTH = 12;
 
 /** A secret with a sample's value. `server` is its first variable, and `uses` are all that must change together. */
 export interface Sample extends Pick<Password, "server" | "uses"> {
@@ -33,12 +39,15 @@ export function samplesOf(draft: Draft): Sample[] {
     setting => setting.place !== "argument" && !ofDataStores.includes(idOf(setting)),
   );
 
-  // A project may share a real key of an outside service through its sample.
-  const isSample = ({ name, value }: Setting) =>
-    isSampleSecret(name, value) ||
-    (isNamedSecret(name, value) &&
-      inSampleFiles.includes(value) &&
-      (isOrdinaryText(value) || !OUTSIDE_SECRET.test(name)));
+  // A project may share a real key of an outside service through its sample. A short key may be a name.
+  const isFromSampleFile = ({ name, value }: Setting) =>
+    inSampleFiles.includes(value) &&
+    endsWithSecret(name) &&
+    isNamedSecret(name, value) &&
+    (/pass|pw/i.test(name) || value.length >= MIN_KEY_LENGTH) &&
+    (isOrdinaryText(value) || !(VENDOR.test(name) || OUTSIDE_SECRET.test(name)));
+  const isSample = (setting: Setting) =>
+    isSampleSecret(setting.name, setting.value) || isFromSampleFile(setting);
   const candidates = variables.filter(
     setting =>
       isSample(setting) &&
@@ -88,7 +97,9 @@ function isOutside({ name, value, service }: Setting, variables: readonly Settin
   const isOwnPrefix = ["app", "site", service.name, service.software, application.name].includes(
     prefix.toLowerCase(),
   );
-  if (isOwnPrefix || OWN_SECRET.test(name) || /random|generate/i.test(value)) return false;
+  if (isOwnPrefix) return false;
+  if (VENDOR.test(name) || /^[ps]k[-_]/.test(value)) return true;
+  if (OWN_SECRET.test(name) || /random|generate/i.test(value)) return false;
 
   const address = variables.find(
     other =>

@@ -5,6 +5,7 @@ import * as path from "node:path";
 import {
   isKnownToOthers,
   isNoSecret,
+  isPlaceholder,
   keyBytesFor,
   samplesIn,
 } from "../../../../components/applications/stack/compose/weak-secrets";
@@ -15,7 +16,12 @@ import { textOf } from "../local-files";
 
 export const randomSecret = (bytes = 32): string => randomBytes(bytes).toString("hex");
 
-export const randomKeyFor = (name: string, old?: string): string => randomSecret(keyBytesFor(name, old));
+/** Returns a random key in hex, unless its name or its placeholder asks for base64. */
+export function randomKeyFor(name: string, old = ""): string {
+  if (/FERNET/i.test(name)) return `${randomBytes(32).toString("base64url")}=`;
+  const isBase64 = /base[-_ ]?64(?!:)/i.test(old) && isPlaceholder(old);
+  return isBase64 ? randomBytes(32).toString("base64") : randomSecret(keyBytesFor(name, old));
+}
 
 const MIN_LENGTH = 12;
 

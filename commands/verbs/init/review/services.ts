@@ -12,7 +12,14 @@ import { INGRESS_NETWORK } from "../../../../components/network/ingress";
 import type { Draft } from "../draft/draft";
 import { type Change, namesOf, type Suggestion } from "../draft/suggestion";
 import type { ServiceView, View } from "../draft/view";
-import { DEVELOPMENT, DEVELOPMENT_PROFILE, DISPENSABLE_KEY, ONE_OFF, PRODUCTION } from "../guesses";
+import {
+  DEVELOPMENT,
+  DEVELOPMENT_PROFILE,
+  DISPENSABLE_KEY,
+  LONG_RUNNING,
+  ONE_OFF,
+  PRODUCTION,
+} from "../guesses";
 import { pathsIn, readWithoutComments } from "../local-files";
 import { isDataStore, isTool, publishedPortsOf } from "../site/fronts";
 import { startLineOf } from "./commands";
@@ -145,7 +152,8 @@ function runsOnce(service: ServiceView): boolean {
     startLineOf(service)
       .split(/&&|;/)
       .findLast(command => /\w/.test(command)) ?? "";
-  return ONE_OFF.test(service.name) || ONE_OFF.test(lastCommand.replaceAll(/ -\S+|^\S*(init|tini) /g, ""));
+  const words = lastCommand.replaceAll(/ -\S+|^\S*(init|tini) /g, "");
+  return !LONG_RUNNING.test(words) && ONE_OFF.test(`${service.name} ${words}`);
 }
 
 /**

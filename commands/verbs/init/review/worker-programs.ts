@@ -75,7 +75,7 @@ export const WORKER_PROGRAMS: readonly WorkerProgram[] = [
     name: "Resque",
     start: program("resque:work|resque-pool"),
     signal: "SIGQUIT",
-    ownSignal: /\b(TERM_CHILD|GRACEFUL_TERM)=\S|--term-graceful/,
+    ownSignal: /\bGRACEFUL_TERM=\S|--term-graceful/,
   },
   { name: "Delayed Job", start: program("jobs:work") },
   // https://docs.celeryq.dev/en/stable/userguide/workers.html#stopping-the-worker

@@ -142,7 +142,12 @@ function proposeReplacement(group: Group, routes: readonly Route[], draft: Draft
   const [from] = /^\.?[\w.<>-]+(:\d+)?$/.exec(value) ?? [];
   if (!from || !ADDRESS_VARIABLE.test(name) || !(LOCAL_ADDRESS.test(from) || isPlaceholder(from)))
     return undefined;
-  return { group, from, to: addressFor(group[0], mainHost) };
+  return {
+    group,
+    from,
+    to: addressFor(group[0], mainHost),
+    isDefault: /^(DJANGO_)?ALLOWED_HOST$/.test(name),
+  };
 }
 
 function isOwnAddress(name: string, host: string): boolean {
@@ -156,8 +161,13 @@ function isOwnAddress(name: string, host: string): boolean {
  * service there.
  */
 function extendList(group: Group, hosts: readonly string[]): Candidate | undefined {
-  const [{ value }] = group;
-  const [, start = "", list = "", end = ""] = /^(\[\s*["'])(.*)(["']\s*\])$/.exec(value) ?? ["", "", value];
+  const [{ name, value }] = group;
+  // Symfony has a regular expression.
+  if (/[|^\\]/.test(value)) return undefined;
+
+  // The brackets of an IPv6 address enclose no list.
+  const enclosed = /^([[(](?![\da-f]*:)\s*["']?)(.*?)(["']?,?\s*[\])])$/.exec(value);
+  const [, start = "", list = "", end = ""] = enclosed ?? ["", "", value];
   const entries = list.split(/[\s,;"']+/).filter(Boolean);
   const covers = (entry: string, host: string) =>
     [host, "*"].includes(entry) || (/^\*?\./.test(entry) && `.${host}`.endsWith(entry.replace("*", "")));
@@ -165,8 +175,9 @@ function extendList(group: Group, hosts: readonly string[]): Candidate | undefin
   // An empty list often allows all hosts.
   if (entries.length === 0 || missing.length === 0) return undefined;
 
-  const quote = start.slice(-1);
-  const separator = /[\s,;"']+/.exec(list.trim())?.[0] ?? `${quote},${quote}`;
+  const quote = /["']$/.exec(start)?.[0] ?? "";
+  const byDefault = /^(ASPNETCORE_|DOTNET_)?AllowedHosts$/i.test(name) ? ";" : `${quote},${quote}`;
+  const separator = /[\s,;"']+/.exec(list.trim())?.[0] ?? byDefault;
   return { group, from: value, to: start + [list.trim(), ...missing].join(separator) + end, isDefault: true };
 }
 

@@ -9,7 +9,7 @@ import { Disk } from "../compose/load/disk";
 import { isEnvFile } from "../compose/load/env-file";
 import { lenientEntries } from "../compose/load/env-lines";
 import { HIDDEN } from "../compose/load/variables";
-import { isForBrowsers, isSecret, passwordIn } from "../compose/secrecy";
+import { isForBrowsers, isNamedSecret, isSecret, passwordIn } from "../compose/secrecy";
 import type { Build } from "../compose/translate/builds";
 import { isInside, unlessUnreadable } from "../compose/translate/folders";
 import { getOwnProperty } from "../compose/tree";
@@ -143,7 +143,9 @@ export function secretArgumentHazards(
   if (Object.values(builds).every(({ args }) => Object.keys(args).length === 0)) return [];
   const shared = envFiles.flatMap(sharedValuesOf);
   const secrets = envEntries.filter(([name, value]) => revealsSecret(name, value) && !shared.includes(value));
-  const plain = envEntries.filter(([name, value]) => !revealsSecret(name, value)).map(([, value]) => value);
+  const plain = envEntries
+    .filter(([name, value]) => !isNamedSecret(name, value) && passwordIn(value) === undefined)
+    .map(([, value]) => value);
 
   return Object.entries(builds).flatMap(([service, { args }]) =>
     Object.entries(args).flatMap(([key, text]) => {

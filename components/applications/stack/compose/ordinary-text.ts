@@ -5,8 +5,19 @@ export const wordsOf = (text: string): string[] => partsOf(text).map(part => par
 
 const partsOf = (text: string): string[] => text.match(/[A-Z]+(?![a-z])|[A-Z]?[a-z]+|\d+/g) ?? [];
 
-/** The middle of a time, an escape in a URL, and the names in `S3Boto3Storage`. */
-const KNOWN_PART = /\d\dT\d\d|%[\dA-F]{2}(?=[a-zA-Z%]|$)|\b[sS]3([bB]oto3)?/g;
+const KNOWN_PART = new RegExp(
+  [
+    // The middle of a time, the format of a date, and an escape in a URL
+    /\d\dT\d\d|\b(yy|YY|MM|dd|DD|HH|mm|ss)+\b|%[\dA-F]{2}(?=[a-zA-Z%]|$)/,
+    // The sizes of Java's memory
+    /-X(ms|mx|mn|ss)\d+[kmgKMG]\b/,
+    // The versions in `S3Boto3Storage`, `MySQL8Dialect` and `http2client`
+    /\b[sS]3([bB]oto3)?|(?<=SQL|\bhttp)\d{1,2}/,
+  ]
+    .map(({ source }) => source)
+    .join("|"),
+  "g",
+);
 /** A value may have this many short codes, such as `k8s` or `utf8mb4`. */
 const MAX_CODES = 2;
 const MAX_CODE_LENGTH = 7;
@@ -43,7 +54,8 @@ function isWordOrNumber(run: string): boolean {
 
   const parts = partsOf(run.replace(/\d{1,4}$/, ""));
   const [first = ""] = parts;
-  if (parts.length === 1) return /^\D{1,24}$/.test(first) && (first.length < 7 || isPronounceable(first));
+  if (parts.length === 1)
+    return /^([A-Z]{1,14}|[A-Z]?[a-z]{1,24})$/.test(first) && (first.length < 7 || isPronounceable(first));
 
   const others = parts.filter(part => !/[a-z]/.test(part) || part.length < 2 || !isPronounceable(part));
   const letters = parts.join("").length;

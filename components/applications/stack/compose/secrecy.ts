@@ -1,6 +1,6 @@
 /**
- * Decides which variables are secret, for builds, messages, `init`, `env` and `staging`. The lists in this file and in
- * ordinary-text.ts name what is harmless, so that an unfamiliar name or value is protected.
+ * Decides which variables are secret, for builds, messages, `init`, `env` and `staging`. A value is secret unless
+ * ordinary-text.ts shows that it is ordinary. Even an ordinary value is secret under a secret's name.
  */
 import { isOrdinaryText, wordsOf } from "./ordinary-text";
 
@@ -12,9 +12,14 @@ export type Secrecy =
   /** Every visitor's browser gets the value. */
   | "public";
 
+/** A longer value is not examined, and so is not shown to be ordinary. */
+const MAX_ORDINARY_LENGTH = 8192;
+
 /** Returns how secret the value of a variable is, if that value is not in the repository. */
 export function secrecyOf(name: string, value: string): Secrecy {
-  if (isForBrowsers(name) && !value.includes("PRIVATE KEY")) return "public";
+  if (value.length > MAX_ORDINARY_LENGTH || value.includes("PRIVATE KEY")) return "secret";
+  // No other name can show that a password is meant to be public.
+  if (isForBrowsers(name) && (BUNDLER_PREFIX.test(name) || passwordIn(value) === undefined)) return "public";
   if (standsForNone(value)) return "ordinary";
   if (isNamedSecret(name, value) || hasSecretInside(name, value)) return "secret";
   if (!isOrdinaryText(value) && !isRevision(name, value)) return "secret";
@@ -32,26 +37,30 @@ const RARE_SECRET_WORD = /^(pswd?|psk|creds?|mnemonic|hmac|phrase)$/;
 const AMBIGUOUS_WORD = /auth(orization)?$|^private$|seed$|code$|licen[cs]e$|^hmac$/;
 /** These words only contain the letters of a secret's word. */
 const UNRELATED_WORD = oneOf(
-  "bypass|compass|pass(ive|enger|port|through|keys?|wordless|bolt)",
+  "bypass|compass|pass(ive|enger|port|through|keys|wordless|bolt)",
   "(val|mon|hot|hoc|tur|miss)key|key(cloak|board|space|words?|db|stone|pad)",
-  "auth(ors?|ority|entik|elia|enticat(ion|or)|orized)|tokenizers?|secretary|seed(er|ers|ing)|spin",
+  "auth(ors?|ority|entik|elia|enticat(ion|or)|orized)|tokenizers?|secretary|seed(er|ers|ing)|spin|goprivate",
   "(uni|en|de|trans|bar|zip|post|byte|geo|op|qr|vs|x)code",
 );
 /** After a secret's word, these words show that the variable only describes the secret. */
 const DESCRIBING_WORD = oneOf(
-  "files?|filename|path|dir|folder|ur[il]|endpoint|host|port|domain|region|store",
-  "ttl|expir[a-z]*|lifetime|timeout|duration|interval|age|validity|rotation|seconds|minutes|hours|days",
-  "length|size|bits|limit|count|rounds|iterations|cost|attempts|strength|complexity|policy|regex",
+  "files?|filename|path|dir|folder|ur[il]|endpoint|host|port|domain|origin|region|store|location|namespace",
+  "ttl|exp|expir[a-z]*|life(time)?|timeout|duration|interval|age|validity|rotation|seconds|minutes|hours|days",
+  "len|length|min|max|size|bits|limit|count|rounds|iterations|cost|attempts|strength|complexity|policy|regex",
   "name|id|alias|prefix|suffix|header|field|param|cookie|issuer|audience|scopes?|subject|template",
   "type|mode|method|format|algorithm|algo|encoding|encryption|hashers?|provider|driver|backend|storage",
+  "class|(de)?serializer|manager|broker",
   "enabled?|disabled?|required|reset|version",
 );
 /** Directly before a secret's word, these words give that word an ordinary meaning, as in `SORT_KEY`. */
 const QUALIFYING_WORD: Readonly<Record<string, RegExp>> = {
   key: oneOf("sort|partition|primary|foreign|routing|cache|group|order|lookup|index|hot|leader"),
-  code: oneOf("country|language|lang|locale|currency|region|state|zip|postal|area|phone|status|exit|error"),
-  tokens: oneOf("max|min|num|input|output|completion|context|server"),
-  pass: oneOf("proxy|fastcgi|uwsgi"),
+  code: oneOf(
+    "country|language|lang|locale|currency|region|state|zip|postal|area|phone|status|exit|error|company|tenant|store|product",
+  ),
+  tokens: oneOf("max|min|num|new|input|output|completion|context|server"),
+  seed: oneOf("random|db|database"),
+  license: oneOf("accept|"),
 };
 
 /** Returns whether a name has the letters of a secret's word, in whatever meaning. */
@@ -59,7 +68,7 @@ export const mentionsSecret = (name: string): boolean => SECRET_WORD.test(name);
 
 /** Returns whether a name stands for a secret itself, and not for its file, its lifetime or another property. */
 export function isSecretName(name: string): boolean {
-  const words = wordsOf(name).filter(word => !/^\d+$/.test(word));
+  const words = wordsOf(name.replace(/basic_?auth/i, "password")).filter(word => !/^\d+$/.test(word));
   const index = words.findLastIndex(
     (word, i) =>
       (SECRET_WORD.test(word) || RARE_SECRET_WORD.test(word)) &&
@@ -69,20 +78,21 @@ export function isSecretName(name: string): boolean {
   if (index < 0) return false;
 
   const qualifiers = Object.entries(QUALIFYING_WORD).find(([word]) => word === words[index])?.[1];
-  const isQualified = qualifiers?.test(words[index - 1] ?? "");
+  const isQualified = qualifiers?.test(words[index - 1] ?? "") && !/crypt|secret|sign|api|access/i.test(name);
   return !isQualified && !words.slice(index + 1).some(word => DESCRIBING_WORD.test(word));
 }
 
 const BUNDLER_PREFIX = /^((NEXT|NUXT|EXPO)_PUBLIC|VITE|REACT_APP|VUE_APP|NG_APP|GATSBY)_/i;
-const PUBLISHED_KEY = /(^|_)PUBLISHABLE(_|$)|(^|_)(SITE_?KEY|PUBLIC_?KEY)$/i;
+const PUBLISHED_KEY = /\bpublishable|\b(site|public) ?key$/;
 
 /** Returns whether a bundler compiles a variable into the code that browsers get. */
 export const isBundled = (name: string): boolean =>
   BUNDLER_PREFIX.test(name) ||
   // This is the prefix of SvelteKit and Astro, but it may also describe a bucket or a database.
-  (name.startsWith("PUBLIC_") && !/SECRET|PASS|PRIVATE|ACCESS_KEY|(DATABASE|DB|REDIS)_UR[LI]/.test(name));
+  (name.startsWith("PUBLIC_") && !/SECRET|PASS|PRIVATE|ACCESS_KEY/.test(name));
 
-export const isForBrowsers = (name: string): boolean => isBundled(name) || PUBLISHED_KEY.test(name);
+export const isForBrowsers = (name: string): boolean =>
+  isBundled(name) || PUBLISHED_KEY.test(wordsOf(name).join(" "));
 
 /**
  * Matches the names of variables that say where data is stored, such as `DATABASE_URL`. If such a variable is empty, an
@@ -99,16 +109,21 @@ export const mayBeSecret = (name: string): boolean => !isOptional(name) || isSec
 // Values
 
 /** Returns whether a value is a switch or a reference, which a variable with a secret's name may also have. */
-export const standsForNone = (value: string): boolean =>
+const standsForNone = (value: string): boolean =>
   /^(null|none|true|false|yes|no|on|off|enabled|disabled|\d?|\$\{[^}]*\})$/i.test(value);
 
 const AUTHENTICATION_METHOD = /^(plain|login|basic|cram[-_]md5|trust|password|token|oauth2?|oidc|ldap|jwt)$/i;
 
-/** Returns whether a variable has a secret's name, and its value is no switch and no path of the secret's file. */
+/** Returns whether a variable has a secret's name, and its value is no switch, quantity or location. */
 export function isNamedSecret(name: string, value: string): boolean {
-  const isPath = /^(~|\.{0,2})\/\S+$|^[\w./-]+\.(pem|key|json|p8|p12|pfx|jks|txt)$/.test(value);
+  if (!isSecretName(name) || standsForNone(value)) return false;
+
   const isMethod = /auth$/i.test(name) && AUTHENTICATION_METHOD.test(value);
-  return isSecretName(name) && !standsForNone(value) && !isMethod && !(isPath && isOrdinaryText(value));
+  const isQuantity = /^\d{1,3}$|^\d{1,6}(ms|[smhdwy])$/.test(value) && !/pass|pw|pin/i.test(name);
+  const isLocation =
+    /^(~|\.{0,2})\/\S+$|^[\w./-]+\.(pem|json|p8|p12|pfx|jks)$|^[\w.-]+\/[\w./-]+\.key$/.test(value) ||
+    (/^https?:\/\/[^@]*$/.test(value) && /(keys|proxy_pass)$/i.test(name));
+  return !isMethod && !isQuantity && !(isLocation && isOrdinaryText(value));
 }
 
 /** Returns the password in a URL or a connection string. */
@@ -117,11 +132,13 @@ export const passwordIn = (text: string): string | undefined =>
 
 /** Returns whether a value contains a login, or a setting with a secret's name, as JSON, a query or options may. */
 function hasSecretInside(name: string, value: string): boolean {
-  const isLoginName = /(login|users?|accounts?|admins?)$/i.test(name) && !/^\w+:(\w{1,5}\d|\d+)$/.test(value);
+  const hasLoginName = /(login|users|accounts?|admins?)$/i.test(name);
   const password =
     passwordIn(value) ??
-    /^[\w.-]+:([^\s/@]+)@(?!sha256:)/.exec(value)?.[1] ??
-    (isLoginName ? /^[\w.@-]+:([^\s/]+)/.exec(value)?.[1] : undefined);
+    // These are the address of a database in Go, the options of MySQL's clients, and `USER:PASSWORD`.
+    /^[\w.-]+:([^\s/@]+)@(?!sha256:)[\w.-]*[(:/]/.exec(value)?.[1] ??
+    /(?:^|\s)-u ?\w+ -p(\S+)/.exec(value)?.[1] ??
+    (hasLoginName ? /^[\w.@-]+:(?!\d{1,5}$|\S+@\S+\.)([^\s/]+)/.exec(value)?.[1] : undefined);
   if (password !== undefined && !standsForNone(password)) return true;
 
   const settings = value.matchAll(
@@ -136,7 +153,10 @@ function hasSecretInside(name: string, value: string): boolean {
 
 /** A hash under such a name identifies a commit or an image. */
 const isRevision = (name: string, value: string): boolean =>
-  /(commit|(commit|git)_(hash|id)|sha|rev|revision|version|release|tag|image|digest)$/i.test(name) &&
+  /\b(commit|(commit|git) (hash|id)|sha|rev|revision|version|release|tag|image|digest)$/.test(
+    wordsOf(name).join(" "),
+  ) &&
+  !mentionsSecret(name) &&
   isOrdinaryText(value.replaceAll(/(?<![a-z\d])g?[\da-f]{7,64}\b/g, ""));
 
 // Env files

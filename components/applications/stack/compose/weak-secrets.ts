@@ -3,8 +3,8 @@ import { readdirSync } from "node:fs";
 import * as path from "node:path";
 
 import { SAMPLE_NAME } from "./load/env-file";
-import { isOrdinaryText } from "./ordinary-text";
-import { isForBrowsers, isNamedSecret, standsForNone } from "./secrecy";
+import { isOrdinaryText, wordsOf } from "./ordinary-text";
+import { isForBrowsers, isNamedSecret } from "./secrecy";
 import { unlessUnreadable } from "./translate/folders";
 
 const SIGNING_KEY =
@@ -12,30 +12,48 @@ const SIGNING_KEY =
 /** The variables with which the official images of data stores create a login. */
 export const SERVER_PASSWORD = /^(POSTGRES|MYSQL|MARIADB|MONGO|REDIS|RABBITMQ)\w*_PASS(WORD)?$/;
 
-const REQUEST_TO_CHANGE = new RegExp(
+/** A random value does not contain these words by chance. */
+const REQUEST_TO_CHANGE =
+  /(change|replace)[-_ ]?(me|this|it(?![a-z])|with)|to[-_ ]?be[-_ ]?(modified|changed|replaced)|do[-_ ]?not[-_ ]?use|placeholder/i;
+const SAMPLE_WORD = new RegExp(
   [
-    "(?<!ex)change|example|sample|replace|placeholder|dummy|your|xxx|insecure",
-    "(?<![a-z])(todo|tbd|insert|generate|(update|set|fill|fix|edit|modify)[-_ ]?(me|this))",
-    "(key|token|secret|password|goes)[-_ ]?here$|^<.*>$",
+    "(?<!ex)change|example|sample|replace|dummy|your|xxx|insecure",
+    "(?<![a-z])(update|set|fill|fix|edit|modify|generate)[-_ ]?(me|this)(?![a-z])",
+    "(key|token|secret|password|goes)[-_ ]?here$|random[-_ ]?string|^(todo|tbd|<.*>)$",
   ].join("|"),
   "i",
 );
-/** A value that consists only of these words is among the first that an attacker tries. */
-const GUESSABLE =
-  /^(pass(w[o0]rd)?|secret|admin|root|default|test|demo|dev|local|key|token|my|some|super|top|very|strong|random|master|not|so|1234\d*|123|[-_ !])+$/i;
-const SAMPLE_SECRET = /password|secret|laptop|12345|(\b|_)(dev|local|test)/i;
+const COMMON_WORD =
+  /p[a@]ss(w[o0]rd)?|secret|admin|root|default|test|demo|dev|local|key|token|my|some|super|top|very|strong|random|master|not|so|[-_ !]/gi;
+/** A longer value is no placeholder. */
+const MAX_SAMPLE_LENGTH = 200;
+const SAMPLE_SECRET = /change|password|secret|laptop|12345|(\b|_)(dev|local|test)/i;
 /** A random key may contain a short word by chance. */
-const GENERATED = /^(?!.*insecure)(?=(.*\d[a-z]){3}).{20}|^[\da-f]{32,}$/i;
+export const GENERATED = /^(?!.*insecure)(?=(.*\d[a-z]){3}).{20}|^[\da-f]{32,}$/i;
 
 /** Returns whether a value asks to be replaced, as `change-me` does. */
 export function isPlaceholder(value: string): boolean {
+  if (value.length > MAX_SAMPLE_LENGTH) return false;
   const rest = value.replace(/x{3,}|X{3,}/, "").replace(/EXAMPLE(KEY)?$/, "");
-  return REQUEST_TO_CHANGE.test(value) && !GENERATED.test(value) && isOrdinaryText(rest.toLowerCase());
+  return (
+    REQUEST_TO_CHANGE.test(value) ||
+    (SAMPLE_WORD.test(value) && !GENERATED.test(value) && isOrdinaryText(rest.toLowerCase()))
+  );
 }
+
+/** Returns whether a value is among the first that an attacker tries, as `admin123` and `supersecret` are. */
+const isGuessable = (value: string): boolean =>
+  /^(1|12|123|1234\d{0,6})?$/.test(value.replaceAll(COMMON_WORD, "")) && /[a-z]|123/i.test(value);
+
+/** Returns whether a name ends with a word that has no other meaning than a secret, so that `init` may replace its value. */
+export const endsWithSecret = (name: string): boolean =>
+  /(pass(word|wd|phrase)?|pwd|pw|secret|token|keys?|key base|salt|pepper|pin)( \d+)?$/.test(
+    wordsOf(name).join(" "),
+  );
 
 /** Returns whether a variable is a key that only the application itself checks, so that any random value works. */
 export function isSigningKey(name: string, value = ""): boolean {
-  if (SIGNING_KEY.test(name)) return value === "" || isNamedSecret(name, value);
+  if (SIGNING_KEY.test(name)) return value === "" || !isNoSecret(value);
   // The keys of Laravel and AdonisJS are long. Other applications have a short public ID under the same name.
   return name === "APP_KEY" && (value.startsWith("base64:") || value.length >= 32 || isPlaceholder(value));
 }
@@ -46,16 +64,24 @@ export function isSigningKey(name: string, value = ""): boolean {
  */
 export function isSampleSecret(name: string, value: string, isInternal = false): boolean {
   if (!isNamedSecret(name, value) || isForBrowsers(name)) return false;
-  return isPlaceholder(value) || (!isInternal && name !== "APP_KEY" && GUESSABLE.test(value));
+  if (isPlaceholder(value)) return true;
+
+  // In `COOKIE_KEY=token`, the key is a name.
+  const isName = /key$/i.test(name) && /^(token|key|default|test|demo|dev|local)$/i.test(value);
+  return !isInternal && endsWithSecret(name) && !isName && isGuessable(value);
 }
 
 /** Returns whether a value is no secret, but a switch, a reference or the path of a secret's file. */
-export const isNoSecret = (value: string): boolean => standsForNone(value) || /^(\/|\$\{)/.test(value);
+export const isNoSecret = (value: string): boolean =>
+  /^(null|true|false|yes|no|\d?|\/.*|\$\{.*)$/i.test(value);
 
 /** Returns whether a value looks like a sample, or occurs in `publicText`, which others can read. */
 export function isKnownToOthers(value: string, publicText = ""): boolean {
-  const saysSample = !GENERATED.test(value) && (SAMPLE_SECRET.test(value) || REQUEST_TO_CHANGE.test(value));
-  return !isNoSecret(value) && (saysSample || GUESSABLE.test(value) || publicText.includes(value));
+  const saysSample = !GENERATED.test(value) && (SAMPLE_SECRET.test(value) || SAMPLE_WORD.test(value));
+  return (
+    !isNoSecret(value) &&
+    (saysSample || isPlaceholder(value) || isGuessable(value) || publicText.includes(value))
+  );
 }
 
 /**

@@ -11,6 +11,13 @@ test.each([
   ["APPLICATION_HOSTS", "localhost,::1,127.0.0.1", "localhost,::1,127.0.0.1,example.com"],
   ["ALLOWED_HOSTS", "shop.example.com", "shop.example.com,example.com"],
   ["ALLOWED_HOSTS", "*", "*"],
+  ["ALLOWED_HOSTS", "[localhost,127.0.0.1]", "[localhost,127.0.0.1,example.com]"],
+  ["ALLOWED_HOSTS", "('localhost',)", "('localhost','example.com',)"],
+  ["ALLOWED_HOSTS", "[::1],[::2]", "[::1],[::2],example.com"],
+  ["ALLOWED_HOST", "localhost", "example.com"],
+  ["AllowedHosts", "localhost", "localhost;example.com"],
+  ["TRUSTED_HOSTS", "^(localhost|web)", "^(localhost|web)"],
+  ["WEBHOOK_ALLOWED_HOSTS", "a.example.net,b.example.net", "a.example.net,b.example.net"],
   ["ALLOWED_HOSTS", ".example.com", ".example.com"],
   ["FRONTEND_URL", "http://0.0.0.0:8080", "https://example.com"],
   ["BASE_URL", "http://127.0.0.1:8080/", "https://example.com/"],
@@ -28,6 +35,11 @@ test.each([
   ["api", "sh -c 'python manage.py migrate && gunicorn shop.wsgi'", true],
   ["api", "python manage.py migrate", false],
   ["seed", "node seed.js", false],
+  ["api", "bin/rails db:schema:load", false],
+  ["api", "npx prisma db push", false],
+  ["api", "gunicorn 'shop:create_app()'", true],
+  ["api", "node build/index.js", true],
+  ["import-worker", "celery -A shop worker", true],
 ])('%s with `restart: "no"` and the command %s is restarted: %s', async (name, command, isRestarted) => {
   const other = `${name}: { image: shop, restart: "no", command: "${command}" },`;
   const { release } = await interview({ "compose.yaml": built("", other) }, {}, YES);
@@ -78,7 +90,11 @@ test("a signing key that only an unused sample lists is generated", async () => 
 });
 
 test("the file with the default name in a folder such as `infra` is proposed", async () => {
-  const text = 'services: { web: { image: shop, ports: ["80:80"] } }';
-  const { used } = await interview({ "infra/compose.yaml": text, "infra/compose.dev.yaml": text }, {}, YES);
+  const text = 'services: { web: { build: .., ports: ["80:80"] } }';
+  const { used } = await interview(
+    { "infra/compose.yaml": text, "infra/compose.dev.yaml": text, Dockerfile: "FROM node\nEXPOSE 80" },
+    {},
+    YES,
+  );
   expect(used).toEqual(["infra/compose.yaml"]);
 });

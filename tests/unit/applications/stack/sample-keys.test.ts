@@ -184,6 +184,13 @@ test("`status` repeats the line of the last deployment", async () => {
   expect(await statusAfter(RANDOM)).not.toContain("SECRET_KEY_BASE");
 });
 
+test("a key that 0.13.0 has kept internal may not get a public proxy", async () => {
+  write({ app: WITH_DEFAULT });
+  const last = withFormerRules(await deployShop());
+  write({ app: WITH_DEFAULT, nginx: { image: "nginx", depends_on: ["app"], ...PUBLIC } });
+  expect((await deployShop({ last })).refusal).toContain("forge logins");
+});
+
 test.each(["True", 1, "t"])("traefik.enable: %s makes a service public", async value => {
   write({ web: { ...WITH_DEFAULT, deploy: { labels: { "traefik.enable": value } } } });
   expect((await deployShop()).refusal).toContain("forge logins");

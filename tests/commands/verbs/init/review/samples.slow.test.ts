@@ -23,6 +23,25 @@ test.each([
   expect(containers.web?.environment[variables.replace(/=.*/, "")]).toEqual(GENERATED);
 });
 
+test("a setting from a sample file stays, even if its name mentions a secret", async () => {
+  const settings = {
+    REFRESH_TOKEN_LIFE: "7d",
+    BCRYPT_SALT: "10",
+    INVITE_CODE: "ACME",
+    JWT_COOKIE_KEY: "token",
+  };
+  const lines = Object.entries({ ...settings, ADMIN_PASSWORD: "tulip", FERNET_KEY: "change-me" });
+  const files = {
+    "compose.yaml": built("env_file: .env"),
+    ".env.example": lines.map(line => line.join("=")).join("\n"),
+  };
+  expect((await interview(files, {}, YES)).containers.web?.environment).toEqual({
+    ...settings,
+    ADMIN_PASSWORD: GENERATED,
+    FERNET_KEY: expect.stringMatching(/^[\w-]{43}=$/) as string,
+  });
+});
+
 test("two services that share a secret under different names still share it", async () => {
   const files = "files: { image: minio, environment: [MINIO_ROOT_PASSWORD=change-me] },";
   const compose = built("environment: [AWS_SECRET_ACCESS_KEY=change-me]", files);
@@ -46,6 +65,7 @@ test("a signing key that one variable gives to two names is replaced once", asyn
 test.each([
   ["STRIPE_SECRET_KEY=your-key", "", ""],
   ["STRIPE_SECRET_KEY=your-key", "made-up-4f9a2c71d0", "made-up-4f9a2c71d0"],
+  ["SHOPIFY_ADMIN_TOKEN=your-key", "", ""],
   ["ACME_TOKEN=your-key, ACME_URL=https://api.example.net", "", ""],
 ])("the outside service's %s is asked for, and %j gives %j", async (variables, typed, expected) => {
   const name = variables.replace(/=.*/, "");

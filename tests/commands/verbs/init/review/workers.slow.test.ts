@@ -136,7 +136,8 @@ test.each([
   ["huey_consumer shop.huey --graceful-signal=TERM --shutdown-timeout=600", undefined, "610s"],
   ["huey_consumer shop.huey -g TERM", undefined, "5m"],
   ["huey_consumer shop.huey -g INT", "SIGINT", "5m"],
-  ["env TERM_CHILD=1 rake resque:work", undefined, "5m"],
+  ["env GRACEFUL_TERM=1 rake resque:work", undefined, "5m"],
+  ["env TERM_CHILD=1 rake resque:work", "SIGQUIT", "5m"],
 ])("%s gets the signal %s and %s", async (command, signal, grace) => {
   expect(await stopOf(`command: ${command}`)).toMatchObject({ signal, grace });
 });

@@ -258,7 +258,7 @@ describe("switches and keys", () => {
     );
 
     const warnings = printed.match(/^warning: .*/gm)?.join("\n");
-    for (const name of ["VITE_API_URL", "ENVIRONMENT", "FRONTEND_URL", "APP_URL", "SMTP_PORT", "shop.db"])
+    for (const name of ["VITE_API_URL", "ENVIRONMENT", "APP_URL", "SMTP_PORT", "shop.db"])
       expect(warnings).toContain(name);
   });
 });

@@ -141,6 +141,13 @@ test.each(["DB_PW=hunter", "GPG_PASSPHRASE=four plain words here", `MAILGUN=${TO
   },
 );
 
+test("an address with a random part does not block a hotfix, even if it contains a password by chance", async () => {
+  const files = { ...withBuild("args: { CDN: '${CDN}' }"), ".dockerignore": ".env" };
+  const last = withFormerRules(await up({ ...files, ".env": "CDN=a" }));
+  const text = "DB_PASSWORD=myshop\nCDN=https://d1a2b3c4d5e6f7.myshop.com";
+  expect((await up({ ...files, ".env": text }, { last })).refusal).toBeUndefined();
+});
+
 test.each([{}, WITH_ARGUMENT])("a secret that 0.13.0 would have refused stays refused (%#)", async files => {
   const last = withFormerRules(await up({ ".env": "" }));
   expect((await up(files, { last })).refusal).toContain("MAIL_KEY");

@@ -34,6 +34,17 @@ test.each(
     FEED=https://api.example.net/feed?api_key=hunter
     HOOK=https://hooks.example.net/T024BE7LD/B8x2kQ9mZp4Lr7Vw
     ADMIN=Tulip2019
+    DB_PASSWORD=tulip.key
+    PROXY_PASS=hunter
+    ACTIVE_RECORD_ENCRYPTION_PRIMARY_KEY=tulip-garden-house
+    MPESA_PASSKEY=tulipgarden
+    SECRET_VERSION=5b1f0c7e9a2d4486b3e1c05f7d9a6e2241c8b7f3
+    SIGNATURE_PREV=5b1f0c7e9a2d4486b3e1c05f7d9a6e2241c8b7f3
+    PUBLIC_POSTGRES_URL=postgres://shop:hunter@db/shop
+    ADMIN_LOGIN=admin:123456
+    MYSQL_OPTS=-uroot -ptulip
+    BASIC_AUTH_ADMIN=tulipgarden
+    TOTP_SEED_ADMIN=JBSWYEDPEHPKAPXP
     ADMIN=s3cr3t!
     SERIAL=A8F3K-9C2EM-77B1Q-0D4FX
     TENANT=3f2504e0-4f89-41d3-9a0c-0305e82c3301
@@ -63,6 +74,19 @@ test.each(
     UPSTREAM=http://auth:9000/api
     JAVA_OPTS=-Xmx512m -XX:+UseG1GC -XX:MaxRAMPercentage=75
     STORAGE=storages.backends.s3boto3.S3Boto3Storage
+    REFRESH_TOKEN_LIFE=7d
+    BCRYPT_SALT=10
+    MAX_NEW_TOKENS=4096
+    JWT_TOKEN_LOCATION=headers
+    PROXY_PASS=http://app:8000
+    JWKS_KEYS=https://auth.example.net/keys
+    JAVA_OPTS=-Xms512m -Xmx1024m -XX:+UseG1GC
+    DIALECT=org.hibernate.dialect.MySQL8Dialect
+    VAPID_SUBJECT=mailto:admin@shop.example.com
+    ADMINS=Alice:alice@shop.example.com
+    DOCKER_USER=node:node
+    LICENSE=MIT
+    DATE_FORMAT=yyyyMMdd
     MODEL=gpt-4o-mini
     CHARSET=utf8mb4_unicode_ci
     SCHEDULE=*/5 * * * *
@@ -79,6 +103,7 @@ test.each([
   "PUBLIC_MAPS_KEY",
   "STRIPE_PUBLISHABLE_KEY",
   "RECAPTCHA_SITE_KEY",
+  "Stripe__PublishableKey",
 ])("%s is for browsers", name => expect(secrecyOf(name, "6Le1a2b3c4d5e6f7g8h9i0j")).toBe("public"));
 
 test.each(["hex", "base64", "base64url"] as const)(
@@ -99,6 +124,13 @@ test.each([
   ["AWS_SECRET_ACCESS_KEY=UPDATE_ME", true],
   ["MAIL_TOKEN=<your token>", true],
   ["ADMIN_PW=admin123", true],
+  ["ADMIN_PW=P@ssw0rd", true],
+  ["ADMIN_PW=ChangeMe123!", true],
+  ["APP_KEYS=toBeModified1,toBeModified2", true],
+  ["DB_PASSWORD=todo-app-horse-battery", false],
+  ["JWT_COOKIE_KEY=token", false],
+  ["TENANT_CODE=demo", false],
+  ["DB_AUTH=admin", false],
   ["STRIPE_KEY=sk_test_4eC39HqLyjWDarjtT1zdp7dc", false],
   ["TOKEN_URL=https://example.com/token", false],
   ["VITE_MAPS_KEY=your-key", false],
@@ -109,6 +141,7 @@ test.each([
   ["APP_KEY=base64:x8Kq2LmZ9", true],
   [`APP_KEY=${"5b1f".repeat(8)}`, true],
   ["APP_KEY=8fk2xq7mzp4lr9v", false],
+  ["JWT_SECRET=my.secret.key", true],
   ["JWT_SECRET=/run/secrets/jwt", false],
   ["STRIPE_SECRET_KEY=x8Kq2LmZ9", false],
 ])("%s is a signing key: %s", (line, expected) => expect(isSigningKey(...entryOf(line))).toBe(expected));
