@@ -296,7 +296,7 @@ test.each([
   async (_, readStackResourceOutputs) => {
     const world = await startRecording({ answers: { readStackResourceOutputs } });
     await expect(program()).rejects.toThrow(
-      /newer version of this program: its state has format 11, and this version writes 10\. Nothing was changed\. Update/,
+      /newer version of this program: its state has format 12, and this version writes 11\. Nothing was changed\. Update/,
     );
     expect(world.resources).toEqual([]);
   },
