@@ -19,9 +19,9 @@ export interface MissingVolume {
 
 /**
  * Returns the error message for a deleted volume, which lists the ways to replace the volume.
- * @param entry - The entry of `deleteData` that gives the volume up.
+ * @param entry - The entry of `deleteData` that gives the volume up, if the plain name is spent.
  */
-export function deletedVolumeMessage({ node, key, names: [name] }: MissingVolume, entry: string): string {
+export function deletedVolumeMessage({ node, key, names: [name] }: MissingVolume, entry = name): string {
   const path = `workers.${node.pool}.volumes.${key}`;
   const ways =
     node.volumes?.[key]?.existing === undefined
