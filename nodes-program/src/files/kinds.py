@@ -50,6 +50,10 @@ CODE_EXTENSIONS = (".css", ".js", ".mjs", ".php", ".py", ".rb")
 
 DATABASE_HEADER = re.compile(b"|".join(DATABASE_HEADERS), re.DOTALL)
 UPLOAD_HEADER = re.compile(b"|".join(UPLOAD_HEADERS), re.DOTALL)
+# Most files have none of these formats, and a single match shows that.
+KNOWN_HEADER = re.compile(
+    b"|".join([*DATABASE_HEADERS, *UPLOAD_HEADERS, *UPLOAD_HEADERS_BY_EXTENSION.values()]), re.DOTALL
+)
 UPLOAD_EXTENSIONS = tuple(extension for extensions in UPLOAD_HEADERS_BY_EXTENSION for extension in extensions)
 DATABASE_MARKERS = frozenset(names[0] for names in DATABASE_FOLDERS)
 
@@ -77,14 +81,15 @@ def header_of(path: str) -> bytes:
 
 def kind_of(path: str, header: bytes) -> Kind:
     """Returns the kind of a file, from its name and first bytes."""
+    if not KNOWN_HEADER.match(header):
+        return Kind.OTHER
     if DATABASE_HEADER.match(header):
         return Kind.DATABASE
     if UPLOAD_HEADER.match(header):
         return Kind.UPLOAD
 
-    name = path.lower()
-    is_document = name.endswith(UPLOAD_EXTENSIONS) and any(
-        name.endswith(extensions) and re.match(pattern, header)
+    is_document = any(
+        path.lower().endswith(extensions) and re.match(pattern, header)
         for extensions, pattern in UPLOAD_HEADERS_BY_EXTENSION.items()
     )
     return Kind.UPLOAD if is_document else Kind.OTHER

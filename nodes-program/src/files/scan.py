@@ -8,7 +8,7 @@ import subprocess
 import time
 from collections import deque
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from itertools import islice, zip_longest
 
@@ -140,8 +140,10 @@ class Scanner:
             for path, entry in self.files.written(place.volume or "/", self.is_skipped):
                 yield
                 if entry.is_file(follow_symlinks=False):
-                    with suppress(FileNotFoundError):
+                    try:
                         place.read(path, entry)
+                    except FileNotFoundError:
+                        continue
                     if place.is_complete:
                         return
 
