@@ -9,6 +9,7 @@ import { sleeper } from "../../fixtures/workloads";
 import { needsRelease, ofItsOwnCluster } from "../../runner/scenario";
 import { failing, type World } from "../../runner/world";
 import { managers } from "../cluster/configs";
+import { keepFilesAfterUpgrade, shopWithFiles, writeBeforeUpgrade } from "./written-files";
 
 /** Earlier versions have no `rollback`. */
 const VERSIONS = RELEASED.filter(version => !isBefore(version, "0.8.0"));
@@ -24,12 +25,6 @@ function stackOf(VERSION: number, more: object = {}): { compose: string } {
   return { compose: JSON.stringify({ services: { web, migrate } }) };
 }
 
-const configOf = (held: object, failed: object) => ({
-  managers: managers(1),
-  workers: {},
-  stacks: { held, failed },
-});
-
 export const UPGRADE_RELEASES = VERSIONS.map(version => ({
   release: version,
   ...ofItsOwnCluster(
@@ -44,6 +39,13 @@ async function upgradeStacks(world: World, version: Version): Promise<void> {
   const program = releasedProgram(version, dir);
   const tasks = () =>
     world.onControl("docker service ps --format '{{.Name}} {{.ID}}' $(docker service ls --quiet) | sort");
+  // This is the last version that lets a release drop a file of unknown format.
+  const hasShop = version === "0.13.0";
+  const configOf = (held: object, failed: object) => ({
+    managers: managers(1),
+    workers: {},
+    stacks: { held, failed, ...(hasShop ? { shop: shopWithFiles() } : {}) },
+  });
   const versionOf = (stack: string) => inContainer(world, `${stack}_web`, "echo $VERSION");
 
   for (const version of [1, 2]) await world.upgrade(program, configOf(stackOf(version), stackOf(version)));
@@ -53,6 +55,7 @@ async function upgradeStacks(world: World, version: Version): Promise<void> {
   assert.equal(rolledBack.exitCode, 0, rolledBack.stderr);
   const broken = configOf(stackOf(2), stackOf(2, { command: "false" }));
   assert.match(await failing("up", world.upgrade(program, broken)), /The stack was rolled back/);
+  if (hasShop) await writeBeforeUpgrade(world);
   const before = await tasks();
 
   await world.up(configOf(stackOf(2), stackOf(2)));
@@ -61,7 +64,7 @@ async function upgradeStacks(world: World, version: Version): Promise<void> {
   const history = await run(world, "releases");
   assert.deepEqual(
     history
-      .match(/^\w+ +\d/gm)
+      .match(/^(failed|held) +\d/gm)
       ?.join()
       .replaceAll(/ +/g, " "),
     "failed 3,failed 2,failed 1,held 3,held 2,held 1",
@@ -76,4 +79,7 @@ async function upgradeStacks(world: World, version: Version): Promise<void> {
   await run(world, "rollback held --to 2 --yes");
   await run(world, "rollback failed --to 1 --yes");
   assert.deepEqual([await versionOf("held"), await versionOf("failed")], ["2", "1"]);
+
+  if (hasShop)
+    await keepFilesAfterUpgrade(world, configOf({ ...stackOf(2), timeoutSeconds: 700 }, stackOf(2)));
 }
