@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 
 import { command, input } from "../../components/swarm/commands/script";
-import { addNode, DATA, record, ROWS, swarmWith } from "./helpers/data-host";
+import { addNode, DATA, permit, record, ROWS, swarmWith } from "./helpers/data-host";
 import type { FakeHost } from "./helpers/fake-host";
 import { variables } from "./helpers/pool-input";
 
@@ -144,7 +144,7 @@ test("a node that still has its former name gets the usual checks", async () => 
   const leave = () => host.run("leave", { ...LEAVE, FORMER_NAME: "web-0" }, { node: "app-0" });
   expect((await leave()).stderr).toMatch(/app-0: error: stays in the swarm, as it has data/);
 
-  host.engine.swarm.Spec.Labels = { [`${DATA}.known`]: "true", [`${DATA}.delete`]: '["shop_rows"]' };
+  await permit(host, ["shop_rows"]);
   expect([(await leave()).code, host.hasNode("web-0")]).toEqual([0, false]);
 });
 

@@ -50,6 +50,7 @@ def new_consent(swarm: Swarm, entry: str) -> Consent:
         entry,
         hostnames=[node.hostname for node in swarm.nodes if name in node.copies],
         node_id=named.id if named and named.is_ready else "",
+        former_id=named.id if named and not named.is_ready else "",
         awaits_reports=True,
     )
 

@@ -3,14 +3,14 @@ of each new copy."""
 
 import re
 from collections import defaultdict
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import replace
 from typing import Optional
 
 from client.inspect import inspect_swarm
 from client.update import Change, update_service
 from model.consent import Consent, Consents, parse_consents
-from model.copy import ORIGINAL_ID, Copy, data_labels_for
+from model.copy import ORIGINAL_ID, Copy, CopyState, data_labels_for
 from model.service import Service
 from model.swarm import Node, Swarm
 from model.volume import Volume
@@ -87,6 +87,16 @@ class Inventory:
         self.change_consents(
             self.entries_for(node, name), lambda consent: consent.with_later_copy(node.hostname, copy_id)
         )
+
+    def note_returns(self, locations: Mapping[str, Iterable[Node]]) -> "Inventory":
+        """Protects each abandoned copy to which a deployment returns, because the user has chosen to keep it.
+
+        locations: the nodes on which the deployment uses each volume or path."""
+        for name, nodes in locations.items():
+            for node in map(self.current, nodes):
+                if node.has(name, CopyState.ABANDONED):
+                    self.note_new_copy(node, name, node.copy_id(name) or "")
+        return self
 
     def entries_for(self, node: Node, name: str) -> list[str]:
         """Returns the entries of `deleteData` that name a volume or path, or one of a template's volumes."""

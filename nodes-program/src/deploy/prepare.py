@@ -181,7 +181,7 @@ def reserve(who: str, stack: str, inventory: Inventory, swarm: Swarm, plan: Plan
     record_new_data(who, stack, new)
     record_use(who, {name for spec in specs for name in spec.data})
     record_deletions(who, new - not_given_up(swarm, new))
-    save_data_labels(inventory, plan.data_labels)
+    save_data_labels(inventory.note_returns(plan.locations), plan.data_labels)
 
 
 def read_planned_images(request: Request, swarm: Swarm, plan: Plan) -> Mapping[str, ImageConfig]:

@@ -30,7 +30,9 @@ SAVING_ORDER = (Kind.DATABASE, Kind.ANONYMOUS, Kind.OTHER, Kind.UPLOAD)
 
 COPY_FOLDER = 'docker cp "$2" - >"$1"'
 # overlayfs marks a deleted file with a character device. tar exits with 1 if a file changes meanwhile.
-PACK_WRITTEN_FILES = """cd "$2" && find "./$3" -ignore_readdir_race ! -type c ! -type s -print0 |
+PACK_WRITTEN_FILES = """cd "$2" && find "./$3" -ignore_readdir_race \\
+  \\( -name node_modules -o -name .next -o -name .cache -o -name __pycache__ \\) -prune -o \\
+  ! -type c ! -type s -print0 |
   { tar -cf "$1" --numeric-owner --ignore-failed-read --no-recursion --null -T - || [ $? = 1 ]; }"""
 
 
@@ -89,13 +91,13 @@ def save_findings(scans: Sequence[Scan], seconds: float) -> None:
 
 def save_folder(target: ScanTarget, finding: FileFinding, seconds: float) -> Path:
     """Saves a finding's folder as an archive, and returns the archive's path. If the finding covers many
-    paths (`is_merged`), or files of other formats, which often lie beside the code, only the container's
+    paths (`is_merged`), or files of other formats beside the code, only the container's
     writable layer, `layers[0]`, is archived."""
     if seconds <= 0:
         raise FilesError("no time is left")
 
     archive = archive_path(target, finding)
-    if finding.is_merged or finding.kind is Kind.OTHER:
+    if finding.is_merged or (finding.kind is Kind.OTHER and finding.has_program):
         # `docker cp` would add the image's files and all volumes below the common parent.
         parent, name = posixpath.split(finding.folder)
         layer = ContainerFiles(target.container).layers[0]

@@ -13,8 +13,17 @@ from collections import defaultdict
 from collections.abc import Iterable
 from contextlib import suppress
 from functools import cached_property
+from itertools import chain
 
-from files.disposable import PACKAGE_DATABASES, PACKAGE_FOLDER, PROGRAM_FOLDERS, is_compiled, is_disposable
+from files.disposable import (
+    NEXT_PAGE,
+    PACKAGE_DATABASES,
+    PACKAGE_FOLDER,
+    PROGRAM_FOLDERS,
+    USERS_FOLDER,
+    is_compiled,
+    is_disposable,
+)
 from files.findings import MOST_FINDINGS, FileFinding, Grouping, mountable_parents
 from files.kinds import (
     CODE_EXTENSIONS,
@@ -53,10 +62,6 @@ class WrittenData:
         self.files = files
         self.volume = volume
         self.program_folder = files.working_dir.rstrip("/")
-        # With `stop-first`, a container is created long before it starts.
-        self.started_at = max(files.created_at, files.started_at)
-        # No file that is written later can have come with code.
-        self.certain_after = self.started_at + INSTALL_SECONDS + ASSET_SECONDS
         self.databases: set[str] = set()
         # By folder: its newest upload.
         self.uploads: dict[str, Written] = {}
@@ -67,6 +72,16 @@ class WrittenData:
         # By folder: when code was first and last installed in or below it.
         self.code: dict[str, tuple[float, float]] = {}
         self.has_certain_data = False
+
+    @cached_property
+    def started_at(self) -> float:
+        """With `stop-first`, a container is created long before it starts."""
+        return max(self.files.created_at, self.files.started_at)
+
+    @cached_property
+    def certain_after(self) -> float:
+        """No file that is written later can have come with code."""
+        return self.started_at + INSTALL_SECONDS + ASSET_SECONDS
 
     @property
     def is_complete(self) -> bool:
@@ -81,12 +96,13 @@ class WrittenData:
 
         header = header_of(entry.path)
         kind = kind_of(path, header)
-        if kind is Kind.OTHER and path.endswith(CODE_EXTENSIONS):
+        if kind is not Kind.OTHER:
+            if self.files.is_changed(path, entry):
+                self.read_known(kind, path, time_of(entry))
+        elif path.endswith(CODE_EXTENSIONS):
             self.read_code(path, entry, header)
-        elif kind is Kind.OTHER:
+        else:
             self.read_other(path, entry, header)
-        elif self.files.is_changed(path, entry):
-            self.read_known(kind, path, time_of(entry))
 
     def read_known(self, kind: Kind, path: str, written_at: float) -> None:
         if kind is Kind.DATABASE:
@@ -104,10 +120,13 @@ class WrittenData:
             return
 
         written_at = time_of(entry)
-        if written_at < self.started_at + INSTALL_SECONDS:
+        is_users = self.is_in_users_folder(path)
+        if written_at < self.started_at + (START_SECONDS if is_users else INSTALL_SECONDS):
             self.add_code(path, written_at)
         elif not (
-            is_compiled(path) or self.is_disposable(path, entry, header) or self.files.is_in_image(path)
+            is_compiled(path)
+            or self.is_disposable(path, entry, header)
+            or (not is_users and self.files.is_in_image(path))
         ):
             self.scripts[os.path.dirname(path)].append((written_at, path))
 
@@ -124,7 +143,7 @@ class WrittenData:
             written_at = math.inf
         elif (
             written_at <= newest
-            or self.is_by_product(header, written_at)
+            or self.is_by_product(path, header, written_at)
             or self.is_disposable(path, entry, header)
         ):
             return
@@ -133,20 +152,35 @@ class WrittenData:
             found.append((written_at, path))
             self.has_certain_data |= written_at > self.certain_after
 
-    def is_by_product(self, header: bytes, written_at: float) -> bool:
+    def is_by_product(self, path: str, header: bytes, written_at: float) -> bool:
         """Returns whether a file of unknown format is empty, or was last written while the container started.
         That shows nothing in a volume: its image or compose file declares it as the place for data, and a
         database that is filled at its start may never write again."""
-        return not self.volume and (written_at < self.started_at + START_SECONDS or not header)
+        is_upload = path.endswith(".csv") and self.is_in_users_folder(path)
+        is_early = written_at < self.started_at + START_SECONDS and not is_upload
+        return not self.volume and (is_early or not header)
+
+    def in_program(self, path: str) -> str:
+        """Returns a path without the program's own folder, whose name says nothing about the files in it."""
+        is_inside = self.program_folder and path.startswith(f"{self.program_folder}/")
+        return path.removeprefix(self.program_folder) if is_inside else path
+
+    def is_in_users_folder(self, path: str) -> bool:
+        return bool(USERS_FOLDER.search(self.in_program(path)))
 
     def is_disposable(self, path: str, entry: "os.DirEntry[str]", header: bytes) -> bool:
         """Returns whether a file of unknown format is on the list of disposable files, or is the system's."""
-        # The name of the program's own folder says nothing about the files in it.
-        if self.program_folder and path.startswith(f"{self.program_folder}/"):
-            return is_disposable(path.removeprefix(self.program_folder), header)
-        if is_disposable(path, header):
+        relative = self.in_program(path)
+        if is_disposable(relative, header, bool(self.volume) or self.is_in_users_folder(path)):
             return True
-        return not self.volume and (path.startswith(PROGRAM_FOLDERS) or self.came_with_package(path, entry))
+        if "/server/" in path and (page := NEXT_PAGE.fullmatch(path)):
+            return self.files.is_in_image(f"{page[1]}/BUILD_ID")
+        if self.volume or relative != path:
+            return False
+
+        # A release is meant to replace the image's configuration, which somebody has edited in an `exec`.
+        is_edit = path.startswith("/etc/") and path.endswith(".conf") and self.files.is_in_image(path)
+        return is_edit or path.startswith(PROGRAM_FOLDERS) or self.came_with_package(path, entry)
 
     def came_with_package(self, path: str, entry: "os.DirEntry[str]") -> bool:
         """Returns whether a package manager has written a file, as after `apt-get install` in an `exec`."""
@@ -218,5 +252,7 @@ class WrittenData:
 
         path = paths[0]
         name = self.files.mounts[self.volume]["Name"]
-        is_script = path.endswith(CODE_EXTENSIONS)
-        return [FileFinding(Kind.ANONYMOUS, path, self.volume, is_newly_counted=is_script, volume=name)]
+        # LEGACY: version 0.13.0 has counted no script, and has judged a volume only by its newest other file.
+        newest = max(chain(self.uploads.values(), *self.others.values()), default=None)
+        is_new = not self.databases and (newest is None or self.came_with_code(*newest))
+        return [FileFinding(Kind.ANONYMOUS, path, self.volume, is_newly_counted=is_new, volume=name)]

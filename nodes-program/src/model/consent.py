@@ -36,7 +36,8 @@ class Consent:
     # If the entry names a working node or its droplet: the ID of that node, whose files outside volumes are
     # covered.
     node_id: str = ""
-    # If the entry has let a former member go by its node's name: the ID of that member.
+    # If the entry names a node that was down, or has let a former member go by its node's name: the ID of
+    # that node.
     former_id: str = ""
     # Whether the hosts that join in the entry's own update have yet to report their copies.
     awaits_reports: bool = False
@@ -86,7 +87,7 @@ class Consents:
         return any(copy_id not in consent.later_ids for consent in self.valid_for(name))
 
     def cover_node(self, name: str, node_id: str) -> bool:
-        return any(consent.node_id == node_id for consent in self.valid_for(name))
+        return any(node_id in (consent.node_id, consent.former_id) for consent in self.valid_for(name))
 
     def changed(self, entries: Collection[str], change: Callable[[Consent], Consent]) -> "Consents":
         return Consents([change(consent) if consent.entry in entries else consent for consent in self.listed])

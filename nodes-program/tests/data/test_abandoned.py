@@ -12,6 +12,7 @@ from data.inventory import Inventory
 from data.leaving import data_in_the_way
 from deploy.apply.recovery import find_templated
 from deploy.model.facts import VolumeSearch
+from model.records import protected_data
 from nodes import NodeUnavailableError
 from volumes import archive, replace
 from volumes.disks import Content, OnDisk
@@ -64,6 +65,15 @@ class Hosts(Cluster):
 @pytest.fixture
 def hosts(monkeypatch, tmp_path):
     return Hosts(monkeypatch, tmp_path)
+
+
+@KINDS
+def test_no_earlier_entry_covers_the_copy_to_which_a_service_returns(hosts, source, name):
+    hosts.start_on(source, name, "n0", "n1")
+    hosts.marks()
+    assert protected_data(hosts.swarm, hosts.nodes["n1"]) == [name]
+    hosts.start_on(source, name, "n0")
+    assert protected_data(hosts.swarm, hosts.nodes["n0"]) == [name]
 
 
 @KINDS

@@ -3,9 +3,10 @@
 import re
 
 import pytest
-from helpers.cluster import Cluster, request, said, service
+from helpers.cluster import APPLICATION, Cluster, request, said, service
 
 from checks.swarm import temporary_volume_states
+from data.former import gives_up_former_member
 from data.inventory import Inventory
 from data.leaving import data_in_the_way
 from data.pins import start_anew
@@ -168,3 +169,18 @@ def test_an_entry_that_an_earlier_version_has_stored_is_spent():
 
 def test_a_path_that_ends_like_a_repeated_entry_can_be_given_up():
     assert Consent(Consents().new_entry("/srv/site@2")).name == "/srv/site@2"
+
+
+def test_an_entry_for_a_node_that_is_down_covers_that_node_and_no_later_one():
+    cluster = deployed()
+    cluster.change("n0", is_ready=False)
+    cluster.may_be_deleted = {"n0"}
+    assert cluster.consents.cover_node("n0", "n0")
+    assert not gives_up_former_member("n0", "later", cluster.consents.listed[0])
+
+
+def test_a_spent_entry_does_not_allow_replicas_on_several_nodes():
+    cluster = Cluster()
+    cluster.consents = Consents([Consent("shop_rows", is_spent=True)])
+    deploy = {"placement": {"max_replicas_per_node": 1}, "labels": APPLICATION}
+    assert cluster.plan(request({"db": service("rows", replicas=3, deploy=deploy)})).refusals

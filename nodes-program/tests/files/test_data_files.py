@@ -79,6 +79,8 @@ def layer(tmp_path, monkeypatch):
         *("catalog.json", "blog/post.html", "changelog.txt", "audit_log.jsonl", "templates/invoice.html"),
         *("order_history", "history.json", "my-journal", "sessions.json", "sessions/keynote.json"),
         *("chat_sessions/1", "locks/door.json", "cachet.json", "rapid", "server/app/orders.json"),
+        *("server/pages/about.json", "sessions/2027-01-10/patient1", "sessions/2027-01-10-keynote-talk.json"),
+        "sessions/3f2504e0-4f89-41d3-9a0c-0305e82c3301.json",
     ],
 )
 def test_a_file_of_any_name_is_data(anywhere, name):
@@ -88,12 +90,12 @@ def test_a_file_of_any_name_is_data(anywhere, name):
 @pytest.mark.parametrize(
     "name",
     [
-        *("app.log", "app.log.2.zst", "worker.out", "error_log", "log.txt", "logs/today.json"),
-        *("cache/a", ".eslintcache", "route_cache.php", "pages/0a1b.djcache", "tmp/a", "sitemap.xml"),
-        *(f"sess_{SESSION}", f"sessionid{SESSION}", f"sessions/{SESSION}.json", "flask_session/0a1b"),
-        *("server.pid", "pids/server", "a.lock", "db.sqlite3-shm", "heartbeat"),
+        *("app.log", "app.log.2.zst", "combined.log1", "error_log", "logs/today.json"),
+        *("cache/a", ".eslintcache", "route_cache.php", "pages/0a1b.djcache", "tmp/a", "counter_12.db"),
+        *(f"sess_{SESSION}", f"sessionid{SESSION}", "flask_session/0a1b"),
+        *("server.pid", "a.lock", "db.sqlite3-shm", "heartbeat"),
         *("a.pyc", "storage/framework/views/a.php", "views/0a1b2c3d4e.php", "static/site.css"),
-        *("build/server/app/blog/1.rsc", "build/server/pages/blog/1.json", "dynamic/retry.yaml"),
+        *(".aspnet/DataProtection-Keys/key-1.xml", "writable/debugbar/1.json", "dynamic/retry.yaml"),
         *(".bash_history", ".ash_history", ".irb-history", ".viminfo", ".config/psysh/psysh_history"),
     ],
 )
@@ -102,9 +104,37 @@ def test_what_is_listed_as_disposable_is_no_data(anywhere, name):
     assert anywhere.refuses({"orders.json": TEXT})
 
 
-@pytest.mark.parametrize("content", [b"\x7fELF\x02", NGINX_ENTRY])
-def test_programs_and_the_entries_of_a_cache_are_known_by_their_content(anywhere, content):
-    assert not anywhere.refuses({"a/0f3a9c": content})
+@pytest.mark.parametrize(
+    ("name", "content"),
+    [
+        *((name, TEXT) for name in ("worker.out", "log.txt", "sitemap.xml", "pids/server", "known_hosts")),
+        *((name, TEXT) for name in (f"sessions/{SESSION}.json", "sessions/a/b/ab12", ".chat_history")),
+        ("a/0f3a9c", b"\x7fELF\x02"),
+    ],
+)
+def test_an_ambiguous_file_is_data_only_in_a_place_for_data(anywhere, name, content):
+    is_volume = bool(anywhere.details["Mounts"])
+    assert anywhere.refuses({name: content}) == is_volume
+    assert anywhere.refuses({f"uploads/{name}": content})
+
+
+def test_the_entries_of_a_cache_are_known_by_their_content(anywhere):
+    assert not anywhere.refuses({"a/0f3a9c": NGINX_ENTRY})
+
+
+def test_the_pages_that_next_js_regenerates_are_no_data(layer):
+    save(layer.folder / "lower", {"app/v/build/BUILD_ID": b"1"})
+    assert not layer.refuses({"build/server/app/blog/1.rsc": TEXT, "build/server/pages/blog/1.json": TEXT})
+
+
+@pytest.mark.parametrize("age", [300, DAY])
+def test_a_store_in_php_is_data_even_if_the_image_has_its_file(layer, age):
+    save(layer.folder / "lower", {"app/v/data/users.php": b"<?php"})
+    assert layer.refuses({"data/users.php": b"<?php return [1];"}, age=age)
+
+
+def test_an_uploaded_table_is_data_from_the_start(layer):
+    assert layer.refuses({"uploads/a.csv": TEXT}, age=10)
 
 
 @pytest.mark.parametrize("content", [PNG, SQLITE])

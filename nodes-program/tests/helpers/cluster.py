@@ -106,6 +106,7 @@ class Cluster:
             self.run(self.services[removal.service].spec.without_aliases(removal.network, [removal.name]))
         if plan.alias_removals:
             plan = self.plan(asked, **facts)
+        self.save(Inventory("test", self.swarm).note_returns(plan.locations))
         for record in plan.data_labels:
             self.save(Inventory("test", self.swarm).set_copies(record.node, {record.name: record.copy}))
         self.networks.update({net.name: replace(net, id=net.name) for net in plan.networks_to_create})

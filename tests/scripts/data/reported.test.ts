@@ -79,8 +79,9 @@ async function fateOf(host: FakeHost, name: string, ...DISKS: DiskReport[]): Pro
     expect(stderr).toMatch(/it is unknown whether web-1[^]*select it by its node/);
     return "unknown";
   }
+  const quoted = name === TEMPLATE ? `'${name}'` : name;
   expect(seen.warnings).toEqual([
-    `shop_db waits for ${name}, which is no longer on web-1 (host-web-1). Run \`digitalocean-swarm volumes restore\` or \`digitalocean-swarm volumes import ${name === TEMPLATE ? `'${name}'` : name}\`, or add ${name} to \`deleteData\` to start without the data`,
+    `shop_db waits for ${name}, which is no longer on web-1 (host-web-1). Run \`digitalocean-swarm volumes restore\` or \`digitalocean-swarm volumes import ${quoted}\`, or add ${quoted} to \`deleteData\` to start without the data`,
   ]);
   return "lost";
 }

@@ -116,7 +116,7 @@ class ReplicaRules:
             return keeps_access(draft, name) or name in written_by(before)
 
         def is_allowed(name: str) -> bool:
-            return swarm.consents.lists(name) and not has_protected_data(swarm, name)
+            return bool(swarm.consents.valid_for(name)) and not has_protected_data(swarm, name)
 
         setting = "max_replicas_per_node" if draft.spec.needs_several_nodes else "preferences"
         fix = (
