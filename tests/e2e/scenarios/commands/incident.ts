@@ -88,7 +88,7 @@ export async function checkedRestart(stack: DirectStack): Promise<void> {
     await stack.exec("web", `echo ${status} >/data/next`);
     return run(world, `restart ${name}_web`, exit);
   };
-  const web = shell(`{ cat /data/next || echo 200; } >/status ${servingFrom("/status")}`, {
+  const web = shell(`{ cat /data/next || echo 200; } >/status.tmp ${servingFrom("/status.tmp")}`, {
     ports: [{ target: 8000, published: 80, mode: "host" }],
     volumes: ["data:/data"],
     ...onNode("manager-0"),

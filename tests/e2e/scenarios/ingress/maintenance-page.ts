@@ -61,7 +61,7 @@ async function showsPage({ world, config, env, shop }: Setup, url: string, pings
   await shows(site, /^200/);
 
   // The database refuses the application, so no release can pass its migration.
-  await stack.exec("db", "echo 500 >/status");
+  await stack.exec("db", "echo 500 >/status.tmp");
   const before = await stack.container("web");
   assert.match(await command(world, "maintenance-page on", 2), /name one of ledger, shop/);
   assert.match(
@@ -73,7 +73,7 @@ async function showsPage({ world, config, env, shop }: Setup, url: string, pings
   assert.match(await visit(shop), /^200 shop_web/);
   assert.deepEqual(await stack.container("web"), before);
   assert.match(await command(world, "status", 1, { env }), /ledger.example.org responds with 500/);
-  await stack.exec("db", "echo 200 >/status");
+  await stack.exec("db", "echo 200 >/status.tmp");
 
   // A release behind the page is judged.
   const failed = await world.upFails(configOf({ script: serving(500) }), { env });

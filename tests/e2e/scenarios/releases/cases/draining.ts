@@ -76,7 +76,7 @@ export async function lateBackendWithoutDependsOn(stack: DirectStack): Promise<v
   const file = (V: number) => ({
     services: {
       web: shell(
-        `while sleep 1; do wget -qO /dev/null -T 2 api:8000/${V} && echo 200 >/status; done & ${serving(500)}`,
+        `while sleep 1; do wget -qO /dev/null -T 2 api:8000/${V} && echo 200 >/status.tmp; done & ${serving(500)}`,
         routed(stack),
       ),
       api: shell(

@@ -110,7 +110,9 @@ export async function laterFailures(stack: DirectStack, env: NodeJS.ProcessEnv):
       c: shell(FOREVER, { mem_limit: "16m" }),
     },
   });
-  await stack.onHost(`docker exec $(docker ps --quiet --filter name=${name}_a.2) sh -c 'echo 500 >/status'`);
+  await stack.onHost(
+    `docker exec $(docker ps --quiet --filter name=${name}_a.2) sh -c 'echo 500 >/status.tmp'`,
+  );
   await stack.exec("b", "killall httpd");
   await stack.exec("c", "tail /dev/zero || true");
 

@@ -28,7 +28,7 @@ export async function serverError(stack: DirectStack): Promise<void> {
   assert.doesNotMatch(log, /After the rollback/);
   await assertStatus(stack, "a", 200);
 
-  const warmingUp = `(sleep 15; echo 200 >/status) & ${serving(500)}`;
+  const warmingUp = `(sleep 15; echo 200 >/status.tmp) & ${serving(500)}`;
   await stack.deploy(file(warmingUp));
   await assertStatus(stack, "a", 200);
 }
@@ -140,9 +140,9 @@ export async function cacheInVolume(stack: DirectStack): Promise<void> {
 /** The new version fails until 15 seconds after its first HEAD request, which only its own deployment sends. */
 export async function reportedDowntime(stack: DirectStack): Promise<void> {
   const file = (script: string) => ({ services: { a: shell(script, routed(stack)) } });
-  const warmingUp = (status: number) => `echo ${status} >/status
-    (until [ -e /got-HEAD ]; do sleep 1; done; sleep 15; echo 200 >/status) &
-    ${servingFrom("/status; touch /got-$REQUEST_METHOD")}`;
+  const warmingUp = (status: number) => `echo ${status} >/status.tmp
+    (until [ -e /got-HEAD ]; do sleep 1; done; sleep 15; echo 200 >/status.tmp) &
+    ${servingFrom("/status.tmp; touch /got-$REQUEST_METHOD")}`;
   assert.doesNotMatch(await stack.deploy(file(warmingUp(502))), /seen to fail/);
 
   for (const status of [500, 504])
