@@ -1,4 +1,4 @@
-import { DATA, PIN, ROWS, swarmWith } from "./helpers/data-host";
+import { permit, PIN, ROWS, swarmWith } from "./helpers/data-host";
 import type { FakeHost } from "./helpers/fake-host";
 
 const leave = (host: FakeHost, OWN_HOST: "kept" | "may-be-deleted" = "kept") =>
@@ -34,7 +34,7 @@ test.each([
   expect(stderr).toMatch(reason);
   expect(stderr).not.toMatch(/droplet|digitalocean-swarm volumes/);
 
-  host.engine.swarm.Spec.Labels = { [`${DATA}.known`]: "true", [`${DATA}.delete`]: '["shop_rows"]' };
+  await permit(host, ["shop_rows"]);
   expect(await leave(host, fate)).toMatchObject({ code: 0, stdout: "removed\n" });
 });
 

@@ -16,7 +16,7 @@ set -euo pipefail
 ip link set lo up
 unshare --net sleep 60 & container=$!
 trap 'kill $container' EXIT
-until [[ $(readlink /proc/$container/ns/net) != $(readlink /proc/self/ns/net) ]]; do sleep 0.01; done
+until [[ $(</proc/$container/comm) == sleep ]]; do sleep 0.01; done
 ip link add name mine type bridge
 ip link add name port type veth peer name eth0 netns $container
 ip link set port master mine up
