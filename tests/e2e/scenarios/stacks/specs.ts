@@ -118,7 +118,7 @@ async function specs(world: World): Promise<unknown> {
   const names = Object.keys(PLAIN).map(key => `shop_${key}`);
   const lines = await world.onControl(`docker service inspect --format '{{json .Spec}}' ${names.join(" ")}`);
   return JSON.parse(`[${lines.split("\n").join()}]`, (key, value: unknown) => {
-    if (["digitalocean-swarm.lifecycle", "digitalocean-swarm.pre-start"].includes(key)) return undefined;
+    if (/^digitalocean-swarm\.(lifecycle|pre-start|upgraded-after)$/.test(key)) return undefined;
     if (key === "Sysctls") {
       const written = Object.entries(value as object).filter(([name]) => !name.endsWith("keepalive_time"));
       return written.length > 0 ? Object.fromEntries(written) : undefined;
