@@ -145,6 +145,8 @@ export function secretArgumentHazards(
   const secrets = envEntries.filter(([name, value]) => revealsSecret(name, value) && !shared.includes(value));
   const plain = envEntries
     .filter(([name, value]) => !isNamedSecret(name, value) && passwordIn(value) === undefined)
+    // A secret must not count as its own chance occurrence.
+    .filter(([name, value]) => !(WORD.test(value) && isSecret(name, value)))
     .map(([, value]) => value);
 
   return Object.entries(builds).flatMap(([service, { args }]) =>

@@ -103,6 +103,7 @@ test.each<[string, string, Contents?]>([
 
 test.each([
   ["DB_PASSWORD=myshop\nA=https://myshop.com", "${DB_PASSWORD}"],
+  ["ADMIN=Tulip2019", "${ADMIN}"],
   [`KEY=${TOKEN}\nA=Bearer ${TOKEN}`, "${A}"],
 ])("with %j, the argument %s reveals a secret", async (text, value) => {
   const build = withBuild(`args: { ARG: "${value}" }`);
