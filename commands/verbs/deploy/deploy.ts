@@ -68,7 +68,7 @@ async function updateAtOnce(source: Source): Promise<number> {
     () => history.warning(true),
   );
 
-  const unpulled = await history.unpulledCommit();
+  const unpulled = narrator.checkoutWarning && (await history.unpulledCommit());
   if (unpulled) return refuseChanges(source, unpulled);
   return runPulumi(source, narrator, {
     args: UP,

@@ -126,7 +126,6 @@ export function planOf(context: StackContext): Plan {
     const masked = secret.length > 0 ? readCompose({ ...requested, variables, secrets }) : real;
     const envSources = merged ? envSourcesOf(merged) : [];
     const passwords = real.passwords.map(([, value]) => value);
-    const secretEntries = real.envEntries.filter(([key, value]) => isSecret(key, value));
     const origin = originOf(folderOf(given.files));
     const building = repository !== undefined && {
       errorPrefix,
@@ -136,7 +135,11 @@ export function planOf(context: StackContext): Plan {
       redeploy,
       commit: origin.commit,
       isNew: last.isNew,
-      secrets: [...secrets, ...passwords, ...secretEntries.map(([, value]) => value)],
+      secrets: [
+        ...secrets,
+        ...passwords,
+        ...real.envEntries.filter(entry => isSecret(...entry)).map(([, value]) => value),
+      ],
       masked: masked.builds,
       deployed,
       parent,

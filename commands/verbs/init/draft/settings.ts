@@ -60,6 +60,10 @@ export const isUnset = ({ value, variable, template }: Setting, { view }: Draft)
   template?.includes("-") === false &&
   view.lookUp(variable) === undefined;
 
+/** Returns whether two settings are the same variable of the same service, even in different drafts. */
+export const isSameSetting = (a: Setting, b: Setting): boolean =>
+  a.name === b.name && a.service.name === b.service.name;
+
 /** Groups the settings that have the same name and value. */
 export function groupByNameAndValue(settings: readonly Setting[]): [Setting, ...Setting[]][] {
   const groups = new Map<string, [Setting, ...Setting[]]>();

@@ -90,6 +90,11 @@ export const namesHost = (value: string, service: ServiceView): boolean =>
     .split(/[^\w.-]/)
     .some(word => hostNamesOf(service).includes(word));
 
+/** Returns whether a service depends on a server, or has the server's host name in a variable. */
+export const connectsTo = ({ declared, environment }: ServiceView, server: ServiceView): boolean =>
+  server.name in (declared.depends_on ?? {}) ||
+  Object.values(environment).some(value => namesHost(value, server));
+
 /** Returns the texts of the configs and secrets that a service gets, which include its uploaded files. */
 export function contentsOf({ name }: ServiceView, { compose }: View): string[] {
   const service = compose.file.services[name] as Service | undefined;

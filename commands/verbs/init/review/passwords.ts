@@ -23,7 +23,7 @@ import {
 import type { Draft } from "../draft/draft";
 import { servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { type Change, combine, type Edit, namesOf, type Suggestion } from "../draft/suggestion";
-import { contentsOf, namesHost, type ServiceView } from "../draft/view";
+import { connectsTo, contentsOf, namesHost, type ServiceView } from "../draft/view";
 import { DATA_STORE, DATABASE, LOCAL_ADDRESS, NO_PASSWORD } from "../guesses";
 import { sourceFilesMatching } from "../local-files";
 import { isDataStore } from "../site/fronts";
@@ -160,9 +160,6 @@ function allClientsGetPassword(server: Setting, uses: readonly Setting[], draft:
     // No application has a placeholder in its code.
     isPlaceholder(server.value) ||
     (build && sourceFilesMatching(build.context, name).length > 0);
-  const connects = ({ declared, environment }: ServiceView) =>
-    server.service.name in (declared.depends_on ?? {}) ||
-    Object.values(environment).some(value => namesHost(value, server.service));
   const getsPassword = (service: ServiceView) =>
     uses.some(use => use.service === service && isReadByApplication(use)) ||
     replaceInCommands(service, server, "").length > 0;
@@ -179,7 +176,7 @@ function allClientsGetPassword(server: Setting, uses: readonly Setting[], draft:
     );
   const clients = draft.view.services.filter(
     service =>
-      connects(service) &&
+      connectsTo(service, server.service) &&
       (applications.includes(service) ||
         (hasPasswordVariable(service) && !servicesOf(uses).includes(service))),
   );

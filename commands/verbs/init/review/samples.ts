@@ -13,7 +13,7 @@ import {
   isSigningKey,
 } from "../../../../components/applications/stack/compose/weak-secrets";
 import type { Draft } from "../draft/draft";
-import { groupByNameAndValue, servicesOf, type Setting, settingsOf } from "../draft/settings";
+import { groupByNameAndValue, isSameSetting, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { namesOf, type Suggestion } from "../draft/suggestion";
 import { namesHost } from "../draft/view";
 import { DATA_STORE, LOCAL_ADDRESS, OUTSIDE_SECRET, OWN_SECRET, VENDOR } from "../guesses";
@@ -34,9 +34,9 @@ export interface Sample extends Pick<Password, "server" | "uses"> {
 export function samplesOf(draft: Draft): Sample[] {
   const inSampleFiles = sampleFilesOf(draft).flatMap(file => [...lenientEntries(textOf(file)).values()]);
   const typed = [...draft.variables.values()].map(({ value }) => value);
-  const ofDataStores = weakPasswords(draft).flatMap(({ uses }) => uses.map(idOf));
+  const ofDataStores = weakPasswords(draft).flatMap(({ uses }) => uses);
   const variables = settingsOf(draft).filter(
-    setting => setting.place !== "argument" && !ofDataStores.includes(idOf(setting)),
+    setting => setting.place !== "argument" && !ofDataStores.some(use => isSameSetting(use, setting)),
   );
 
   // A project may share a real key of an outside service through its sample. A short key may be a name.
@@ -68,8 +68,6 @@ export function samplesOf(draft: Draft): Sample[] {
   }
   return samples;
 }
-
-const idOf = ({ service, name }: Setting): string => `${service.name} ${name}`;
 
 /**
  * Returns the other variables that may have to match a secret: those from the same variable, and those in which another
@@ -113,7 +111,7 @@ function isOutside({ name, value, service }: Setting, variables: readonly Settin
   const hasOutsideName = OUTSIDE_SECRET.test(name) || DATA_STORE.test(name) || /^(DB|DATABASE)_/i.test(name);
   const sites = [...Object.keys(view.compose.urls), ...(flags.domain ? [flags.domain] : [])];
   const isSite = address && (LOCAL_ADDRESS.test(address) || sites.some(site => address.includes(site)));
-  // Even a service of the stack has a password of its own, if it has no variable with the value.
+  // If the address leads to a service of the stack, that service checks a password which `init` cannot change.
   return hasOutsideName || (address !== undefined && !isSite);
 }
 

@@ -6,7 +6,7 @@ import { within } from "../../../../components/applications/stack/compose/load/d
 import { displayPathOf } from "../../../../components/applications/stack/compose/translate/folder-kinds";
 import { READ_ONLY_UPLOADS } from "../../../../components/applications/stack/compose/translate/local-mounts";
 import type { Draft } from "../draft/draft";
-import type { Suggestion } from "../draft/suggestion";
+import { namesOf, type Suggestion } from "../draft/suggestion";
 import { volumeKeys } from "../draft/volume-keys";
 
 /**
@@ -22,7 +22,7 @@ export function* uploadFolders({ view, folder }: Draft): Generator<Suggestion> {
       return service && mount ? { service, mount, local: displayPathOf(mount) } : [];
     });
   const keys = volumeKeys(
-    [...new Set(mounts.map(({ local }) => local))],
+    mounts.map(({ local }) => local),
     Object.keys(view.compose.file.volumes),
   );
 
@@ -39,7 +39,7 @@ export function* uploadFolders({ view, folder }: Draft): Generator<Suggestion> {
 
     const source = keys.get(local) ?? "";
     yield {
-      where: uses.map(({ service }) => service.name).join(", "),
+      where: namesOf(uses.map(({ service }) => service)),
       what: `mounts ${local}, which would be read-only, so uploads would fail`,
       fix: `Mount the volume ${source} instead, which starts with the image's files`,
       changes: [

@@ -4,7 +4,7 @@ import { listOf } from "../../../../components/applications/stack/compose/tree";
 import { portsOf } from "../../../../components/applications/stack/ports";
 import { mayBeHttp } from "../../../../components/network/ports";
 import { type Port, portText } from "../draft/suggestion";
-import { namesHost, type ServiceView, type View } from "../draft/view";
+import { connectsTo, type ServiceView, type View } from "../draft/view";
 import { BARE_COMMAND, DASHBOARD, DATA_STORE, DEBUG_PORTS, FRONT, TOOL } from "../guesses";
 
 /** A service and a port at which visitors may enter the application. */
@@ -102,13 +102,7 @@ export function frontsOf({ services }: Pick<View, "services">): Front[] {
 function possibleClientsOf(service: ServiceView, services: View["services"]): ServiceView[] {
   if (service.build || PROXY_SOFTWARE.test(`${service.name} ${service.software}`)) return [];
 
-  const usesDataStore = services
-    .filter(isDataStore)
-    .some(
-      store =>
-        store.name in (service.declared.depends_on ?? {}) ||
-        Object.values(service.environment).some(value => namesHost(value, store)),
-    );
+  const usesDataStore = services.some(store => isDataStore(store) && connectsTo(service, store));
   // A service without a port cannot be the site, unless it is built, and its Dockerfile has not declared the port.
   if (usesDataStore && services.every(({ build }) => !build)) return [];
   return services.filter(other => isApplication(other) && other.declared.image !== service.declared.image);

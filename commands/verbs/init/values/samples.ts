@@ -3,7 +3,7 @@ import { isSigningKey } from "../../../../components/applications/stack/compose/
 import { sampleKeyHazards } from "../../../../components/applications/stack/sample-keys";
 import { assign } from "../draft/assign";
 import type { Draft } from "../draft/draft";
-import { servicesOf, type Setting, settingsOf } from "../draft/settings";
+import { isSameSetting, servicesOf, type Setting, settingsOf } from "../draft/settings";
 import { namesOf, type Suggestion } from "../draft/suggestion";
 import { apply } from "../draft/verify";
 import { isYes, type Questions, refuse } from "../questions";
@@ -26,22 +26,19 @@ export async function promptForSamples(
 
   let draft = start;
   for (const { server } of samplesOf(start).filter(({ isOutside }) => isOutside)) {
-    const sample = samplesOf(draft).find(other => isSame(other.server, server));
+    const sample = samplesOf(draft).find(other => isSameSetting(other.server, server));
     if (sample) draft = printNewChanges(draft, await promptForOutsideSecret(questions, sample, draft));
   }
 
   // A user who has declined a change has chosen its consequences.
   if (declined.some(({ changes }) => changes)) return draft;
 
-  for (const { name, service } of refusedSettings(draft, open)) {
-    const setting = refusedSettings(draft, open).find(other => isSame(other, { name, service }));
+  for (const refused of refusedSettings(draft, open)) {
+    const setting = refusedSettings(draft, open).find(other => isSameSetting(other, refused));
     if (setting) draft = printNewChanges(draft, await promptToKeep(questions, setting, draft));
   }
   return draft;
 }
-
-const isSame = (a: Setting, b: Pick<Setting, "name" | "service">): boolean =>
-  a.name === b.name && a.service.name === b.service.name;
 
 /** Returns the variables whose sample a first deployment would refuse, except the signing keys, which have their own question. */
 function refusedSettings(draft: Draft, open: readonly string[]): Setting[] {
@@ -92,7 +89,7 @@ async function promptToKeep(questions: Questions, setting: Setting, draft: Draft
   const { name, value, service } = setting;
   const { server = setting, uses = [setting] } =
     [...weakPasswords(draft), ...samplesOf(draft)].find(secret =>
-      secret.uses.some(use => isSame(use, setting)),
+      secret.uses.some(use => isSameSetting(use, setting)),
     ) ?? {};
   const blocker = replacementBlocker(server, uses, draft) ?? "another service";
   const problem = `${service.name}: ${name} is a sample, but ${blocker} may depend on that value`;

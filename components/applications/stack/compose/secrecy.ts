@@ -3,14 +3,10 @@
  * ordinary-text.ts shows that it is ordinary. Even an ordinary value is secret under a secret's name.
  */
 import { isOrdinaryText, wordsOf } from "./ordinary-text";
+import { getOwnProperty } from "./tree";
 
-export type Secrecy =
-  | "secret"
-  /** The value is ordinary, but the name mentions a secret, as in `TOKEN_TTL=15m`. It is masked and encrypted, but never refused. */
-  | "possible"
-  | "ordinary"
-  /** Every visitor's browser gets the value. */
-  | "public";
+/** `public` means that every visitor's browser gets the value. */
+export type Secrecy = "secret" | "ordinary" | "public";
 
 /** A longer value is not examined, and so is not shown to be ordinary. */
 const MAX_ORDINARY_LENGTH = 8192;
@@ -18,12 +14,11 @@ const MAX_ORDINARY_LENGTH = 8192;
 /** Returns how secret the value of a variable is, if that value is not in the repository. */
 export function secrecyOf(name: string, value: string): Secrecy {
   if (value.length > MAX_ORDINARY_LENGTH || value.includes("PRIVATE KEY")) return "secret";
-  // No other name can show that a password is meant to be public.
+  // A value with a password inside is public only under a bundler's own prefix.
   if (isForBrowsers(name) && (BUNDLER_PREFIX.test(name) || passwordIn(value) === undefined)) return "public";
   if (standsForNone(value)) return "ordinary";
   if (isNamedSecret(name, value) || hasSecretInside(name, value)) return "secret";
-  if (!isOrdinaryText(value) && !isRevision(name, value)) return "secret";
-  return mentionsSecret(name) ? "possible" : "ordinary";
+  return isOrdinaryText(value) || isRevision(name, value) ? "ordinary" : "secret";
 }
 
 export const isSecret = (name: string, value: string): boolean => secrecyOf(name, value) === "secret";
@@ -64,7 +59,7 @@ const QUALIFYING_WORD: Readonly<Record<string, RegExp>> = {
 };
 
 /** Returns whether a name has the letters of a secret's word, in whatever meaning. */
-export const mentionsSecret = (name: string): boolean => SECRET_WORD.test(name);
+const mentionsSecret = (name: string): boolean => SECRET_WORD.test(name);
 
 /** Returns whether a name stands for a secret itself, and not for its file, its lifetime or another property. */
 export function isSecretName(name: string): boolean {
@@ -77,7 +72,7 @@ export function isSecretName(name: string): boolean {
   );
   if (index < 0) return false;
 
-  const qualifiers = Object.entries(QUALIFYING_WORD).find(([word]) => word === words[index])?.[1];
+  const qualifiers = getOwnProperty(QUALIFYING_WORD, words[index] ?? "");
   const isQualified = qualifiers?.test(words[index - 1] ?? "") && !/crypt|secret|sign|api|access/i.test(name);
   return !isQualified && !words.slice(index + 1).some(word => DESCRIBING_WORD.test(word));
 }

@@ -95,7 +95,7 @@ test.each(
     OPENED=2026-03-04T10:00:00Z
     GIT_SHA=5b1f0c7e9a2d4486b3e1c05f7d9a6e2241c8b7f3
   `),
-)("%s is not secret", line => expect(secrecyOf(...entryOf(line))).toMatch(/^(ordinary|possible)$/));
+)("%s is not secret", line => expect(secrecyOf(...entryOf(line))).toBe("ordinary"));
 
 test.each([
   "NEXT_PUBLIC_MAPS_KEY",
