@@ -6,15 +6,18 @@ const TIMEOUT_MS = 10_000;
 const MAX_OUTPUT_BYTES = 64 * 2 ** 20;
 
 /** Returns Git's output, or `undefined` if the command fails, as it does without Git or outside a repository. */
-export function git(folder: string, ...args: string[]): string | undefined {
+export function gitBytes(folder: string, ...args: string[]): Buffer | undefined {
   const { status, stdout } = spawnSync("git", ["--no-optional-locks", "--literal-pathspecs", ...args], {
     cwd: folder,
-    encoding: "utf8",
     timeout: TIMEOUT_MS,
     maxBuffer: MAX_OUTPUT_BYTES,
   });
   return status === 0 ? stdout : undefined;
 }
+
+/** Returns the result of `gitBytes` as text. */
+export const git = (folder: string, ...args: string[]): string | undefined =>
+  gitBytes(folder, ...args)?.toString();
 
 /** Runs a Git command that lists files below a folder, and returns their absolute paths. */
 export function gitFiles(folder: string, command: string, ...args: string[]): string[] | undefined {

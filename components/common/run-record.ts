@@ -13,8 +13,8 @@ export const RECORD_VARIABLE = "DIGITALOCEAN_SWARM_RECORD";
 export type RecordEntry =
   /** The program has read a file, or has looked for a missing file, or has listed a folder. */
   | { readonly kind: "file"; readonly file: string; readonly time: number }
-  /** The program has read a build's files. The paths are absolute. */
-  | { readonly kind: "build"; readonly context: string; readonly dockerfile?: string; readonly time: number }
+  /** The program has read a build's files. `build` is a `RecordedBuild` of applications/stack/build/sources.ts. */
+  | { readonly kind: "build"; readonly build: object; readonly time: number }
   /** The update will build an image. `planned` is a `PlannedBuild` of applications/stack/build/ahead.ts. */
   | { readonly kind: "planned-build"; readonly planned: object }
   /** The program has read the monthly price of each droplet size, in US dollars. */

@@ -22,6 +22,10 @@ export interface Deployment {
   readonly env_sources?: readonly EnvSource[];
   /** The values of env files and of secret variables. */
   readonly hidden?: readonly string[];
+  /** The hash of each built image's sources, by the image's name. */
+  readonly sources?: Readonly<Record<string, string>>;
+  /** See applications/stack/build/tags.ts. LEGACY: versions up to 0.13.0 record none. */
+  readonly build_salt?: string;
 }
 
 /** An env file that a deployment has read. */
@@ -34,7 +38,7 @@ export interface EnvSource {
 }
 
 /** A deployment with hashes for values. They have no key, so they are as secret as the values. */
-export interface Snapshot extends Omit<Deployment, "compose" | "contents" | "hidden"> {
+export interface Snapshot extends Omit<Deployment, "compose" | "contents" | "hidden" | "sources"> {
   readonly services: Readonly<Record<string, ServiceSnapshot>>;
 }
 
@@ -69,6 +73,20 @@ export interface SavedMounts {
   readonly attempts?: Attempts;
   /** LEGACY: versions up to 0.12.0 do not save it. */
   readonly recovery?: SavedRecovery;
+  /** Absent if the stack has never built an image. LEGACY: versions up to 0.13.0 do not save it. */
+  readonly images?: SavedImages;
+}
+
+/** What decides the tags of a stack's built images, besides their sources. See applications/stack/build/tags.ts. */
+export interface SavedImages {
+  /** Whether a base image has ever made a build's whole context its sources. */
+  readonly hasUnknownBase: boolean;
+  /** LEGACY: the tags that version 0.13.0 gave the sources at the time of the upgrade, by their present tags. */
+  readonly formerTags: Readonly<Record<string, string>>;
+  /** LEGACY: the same for the hashes that a hold compares. */
+  readonly formerCodeHashes: Readonly<Record<string, string>>;
+  /** LEGACY: identifies the LFS pointers and the empty submodules in the images that ran at that time. */
+  readonly formerlyMissing: readonly string[];
 }
 
 /** What the last deployment that was begun knew about a recovery or a restore. See applications/stack/recovery.ts. */

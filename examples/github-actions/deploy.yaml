@@ -31,8 +31,8 @@ jobs:
     timeout-minutes: 15
     steps:
       - uses: actions/checkout@v6
-        # The whole history shows whether this checkout has the live commit.
-        with: { fetch-depth: 0 }
+        # The whole history shows whether this checkout has the live commit. A private submodule also needs a `token`.
+        with: { fetch-depth: 0, lfs: true, submodules: recursive }
       - uses: actions/setup-node@v6
         with: { node-version: 26 }
       - uses: pulumi/actions@v7
@@ -51,7 +51,7 @@ jobs:
       packages: write
     steps:
       - uses: actions/checkout@v6
-        with: { fetch-depth: 0 }
+        with: { fetch-depth: 0, lfs: true, submodules: recursive }
       - uses: actions/setup-node@v6
         with: { node-version: 26 }
       - uses: pulumi/actions@v7

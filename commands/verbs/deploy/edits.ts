@@ -5,6 +5,8 @@ import * as path from "node:path";
 
 import { entriesOf, ignoreFileOf } from "../../../components/applications/stack/build/context";
 import { InvalidPattern } from "../../../components/applications/stack/build/dockerignore";
+import { filesOf, select } from "../../../components/applications/stack/build/selection";
+import type { RecordedBuild } from "../../../components/applications/stack/build/sources";
 import { briefly } from "../../../components/applications/stack/preview/brief";
 import type { RunRecord } from "./run-record";
 
@@ -74,12 +76,11 @@ function inputsOf(record: RunRecord): Map<string, Input> {
   for (const { file, time } of record.entries("file")) add(file, time, false);
 
   // Several services often share a build.
-  const builds = new Map(
-    record.entries("build").map(build => [`${build.context} ${build.dockerfile}`, build]),
-  );
-  for (const { context, dockerfile, time } of builds.values()) {
+  const builds = new Map(record.entries("build").map(entry => [JSON.stringify(entry.build), entry]));
+  for (const { build: recorded, time } of builds.values()) {
+    const { context, dockerfile, paths, project } = recorded as RecordedBuild;
     const build = { context, dockerfile: dockerfile ? { path: dockerfile } : { text: "" } };
-    const entries = unlessUnreadable(() => entriesOf(build)) ?? [];
+    const entries = unlessUnreadable(() => filesOf(select(context, entriesOf(build, project), paths))) ?? [];
     for (const { name, type } of entries) if (!type.isDirectory()) add(path.join(context, name), time, true);
     for (const file of [dockerfile ?? [], ignoreFileOf(build)].flat()) add(file, time, true);
   }

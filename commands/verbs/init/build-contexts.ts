@@ -1,5 +1,5 @@
 /** Keeps the new project's folder, `.git`, the compose files, and local files that production must not get, out of the application's images. */
-import { appendFileSync, existsSync, readdirSync, readFileSync } from "node:fs";
+import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 
 import { ignoreFileOf, isIgnored } from "../../../components/applications/stack/build/context";
@@ -9,26 +9,12 @@ import {
   type Stage,
 } from "../../../components/applications/stack/build/dockerfile";
 import { lineFor } from "../../../components/applications/stack/build/dockerignore";
-import { isInside, unlessUnreadable } from "../../../components/applications/stack/compose/translate/folders";
+import { readsHistory } from "../../../components/applications/stack/build/git-history";
+import { isInside } from "../../../components/applications/stack/compose/translate/folders";
 import type { Draft } from "./draft/draft";
 import { namesOf } from "./draft/suggestion";
-import { textOf } from "./local-files";
 import { say, warn } from "./questions";
 import { isPublished } from "./site/web-roots";
-
-/** Matches the commands and the Python plug-ins that read a repository's history, as `git describe` does. */
-const READS_HISTORY =
-  /\bgit (-\S+ (\S+ )?)*(describe|rev-parse|rev-list|log|show|tag|branch|status|ls-files|submodule|lfs pull|archive)\b|setuptools.scm|hatch-vcs|versioneer|versioningit|dynamic-versioning/;
-/** The files in which a build may run Git, each with the commands that read the file. */
-const BUILD_FILES: readonly (readonly [file: RegExp, command: RegExp])[] = [
-  [/^Makefile$/, /\bmake\b/],
-  [/^pyproject\.toml$/, /\b(pip3?|uv|poetry|hatch)\b/],
-  [/^setup\.py$/, /\b(pip3?|setup\.py)\b/],
-  [/\.gemspec$/, /\b(bundle|gem build)\b/],
-];
-const PACKAGE_MANAGER = /\b(npm|yarn|pnpm|bun)\b/;
-/** Matches an entry of package.json whose value is a string, such as a script. */
-const PACKAGE_ENTRY = /"([^"]+)"\s*:\s*"((?:[^"\\]|\\.)*)"/g;
 
 /** A local file or folder that no image should contain. */
 interface Exclusion {
@@ -82,38 +68,6 @@ function gitExclusions(ignoreFile: string, draft: Draft): Exclusion[] {
       `${namesOf(inImages.map(({ service }) => service))}: the build runs Git, so the image gets .git with all of its history. Pass what the build needs in \`build.args\`, and add .git to ${path.relative(".", ignoreFile)}`,
     );
   return [];
-}
-
-/** Returns whether a build names the folder `.git`, or runs a command that reads it. */
-function readsHistory(gitFolder: string, stage: Stage): boolean {
-  const isCopied = [...stage.copies, ...stage.inputs].some(({ from }) => isInside(from, gitFolder));
-  if (isCopied) return true;
-
-  const commands = stage.runs
-    .filter(({ copies }) => copies.some(({ from }) => isInside(gitFolder, from)))
-    .map(({ words }) => words.join(" "))
-    .join("\n");
-  const folder = path.dirname(gitFolder);
-  const buildFiles = (unlessUnreadable(() => readdirSync(folder)) ?? [])
-    .filter(name => BUILD_FILES.some(([file, command]) => file.test(name) && command.test(commands)))
-    .map(name => textOf(path.join(folder, name)));
-  return [commands, ...buildFiles, ...packageScripts(commands, folder)].some(text =>
-    READS_HISTORY.test(text),
-  );
-}
-
-/** Returns the scripts in package.json that a build runs. A script for releases often runs Git, but not in a build. */
-function packageScripts(commands: string, folder: string): string[] {
-  if (!PACKAGE_MANAGER.test(commands)) return [];
-  const entries = [...textOf(path.join(folder, "package.json")).matchAll(PACKAGE_ENTRY)];
-
-  // A set's loop also visits the scripts that it adds.
-  const scripts = new Set([`${commands} install prepare`]);
-  for (const caller of scripts) {
-    const called = caller.split(/[^\w:.-]+/).flatMap(word => [word, `pre${word}`, `post${word}`]);
-    for (const [, name = "", script = ""] of entries) if (called.includes(name)) scripts.add(script);
-  }
-  return [...scripts];
 }
 
 /** Returns the context of each build, by the path of that build's `.dockerignore`. */

@@ -1,7 +1,7 @@
 /** Says what `pulumi up` would say about a draft, before anything is billed. */
 import * as path from "node:path";
 
-import { checkBuilds } from "../../../components/applications/stack/build/images";
+import { checkBuilds } from "../../../components/applications/stack/build/checks";
 import { secretArgumentHazards } from "../../../components/applications/stack/build/known-secrets";
 import { readCompose } from "../../../components/applications/stack/compose/compose";
 import type { ComposeError } from "../../../components/applications/stack/compose/errors";
@@ -132,12 +132,8 @@ function buildErrors({ view, sources, variables }: Draft): ValidationError[] {
   const redacted = mapValues(sources.variables, (value, name) =>
     variables.get(name)?.isSecret ? HIDDEN : value,
   );
-  return checkBuilds(
-    view.compose,
-    readCompose({ ...sources, variables: redacted }).builds,
-    "",
-    () => undefined,
-  ).errors;
+  return checkBuilds(view.compose, readCompose({ ...sources, variables: redacted }).builds, () => undefined)
+    .errors;
 }
 
 /** Returns the losses and leaks for which a first deployment would refuse a draft. */
@@ -176,7 +172,7 @@ export function previewWarnings(draft: Draft, open: readonly string[]): string[]
     ...describeFolders(draft.application.name, { folders }, []).warnings,
     ...closedPortWarnings(compose, { toAll: [...open], toSome: [] }),
   ];
-  checkBuilds({ ...compose, folders }, compose.builds, "", warning => warnings.push(warning));
+  checkBuilds({ ...compose, folders }, compose.builds, warning => warnings.push(warning));
   warnings.push(...describeHazards(draft));
 
   // The configuration names stored files relative to the project.

@@ -45,7 +45,8 @@ export function deploy(context: StackContext, plan: Plan, removal: pulumi.Resour
     ...(await prepareManager(context, await plan.upload, next, previewed)),
   }));
   const copied = uploadScripts(context, attempt, needsScripts);
-  const savedMounts = saveMounts(context, request.mounts, snapshot, attempt, copied);
+  const images = plan.real.apply(({ savedImages }) => savedImages);
+  const savedMounts = saveMounts(context, request.mounts, snapshot, images, attempt, copied);
 
   const command = new remote.Command(
     `${resourceName}-stack-deploy`,
@@ -90,6 +91,7 @@ function plannedSnapshot({ real }: Plan, { settings }: Request): pulumi.Output<S
       hazards: hazardRecord.hazards,
       earlier_hazards: hazardRecord.earlier_hazards,
       env_sources: envSources,
+      build_salt: real.apply(({ buildSalt }) => buildSalt),
     })
     .apply(json => snapshotOf(JSON.parse(json) as Deployment));
 }

@@ -16,6 +16,8 @@ export interface Hazard extends ValidationError {
   readonly subject: string;
   /** Set if the user has consented, and should still be reminded. Such a hazard is only a warning. */
   readonly isAllowed?: boolean;
+  /** Set if the fault lies in the checkout and not in its commit, so that no revert needs the hazard. */
+  readonly isOfCheckout?: boolean;
   /** LEGACY: set if version 0.13.0 may not have recognized the hazard, and so may have deployed it without a record. */
   readonly isNewlyKnown?: boolean;
   /**

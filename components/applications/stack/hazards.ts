@@ -66,7 +66,7 @@ export async function refuseNewHazards(
 /** Returns whether a hazard was in the release before the last one, to which `git revert` returns. */
 function isReverted(hazard: Hazard, { file, contents }: Compose, history: StackHistory): boolean {
   const previous = history.hasSucceeded ? history.savedMounts?.attempts?.before : undefined;
-  if (!previous) return false;
+  if (!previous || hazard.isOfCheckout) return false;
 
   // LEGACY: that release may not have recorded the hazard, but the same services have the same hazards.
   return (
@@ -81,9 +81,10 @@ async function withoutRolledBack(hazards: Hazard[], { name, history }: StackCont
   const earlier = baselineOf(last)?.before.earlier_hazards;
   const neverRan = hazards.filter(
     hazard =>
-      earlier &&
-      !earlier.includes(idOf(hazard)) &&
-      !(hazard.isNewlyKnown && earlier.includes(INCOMPLETE_LIST)),
+      hazard.isOfCheckout === true ||
+      (earlier &&
+        !earlier.includes(idOf(hazard)) &&
+        !(hazard.isNewlyKnown && earlier.includes(INCOMPLETE_LIST))),
   );
   if (neverRan.length === hazards.length) return hazards;
 

@@ -5,7 +5,7 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
-import type { SavedMounts, Snapshot, StackHistory } from "../../last-state/stacks";
+import type { SavedImages, SavedMounts, Snapshot, StackHistory } from "../../last-state/stacks";
 import { HIDDEN } from "./compose/load/variables";
 import { getOwnProperty, listOf, treeOf } from "./compose/tree";
 import type { StackContext } from "./context";
@@ -72,13 +72,14 @@ export function saveMounts(
   context: StackContext,
   mounts: pulumi.Output<Mounts>,
   snapshot: pulumi.Output<Snapshot>,
+  images: pulumi.Output<SavedImages | undefined>,
   attempt: pulumi.Output<string>,
   copied: pulumi.Resource,
 ): pulumi.Resource {
   const { resourceName, name, parent, clusterId, history } = context;
   const stdin = pulumi
-    .all([mounts, clusterId, attempt, snapshot])
-    .apply(async ([{ earlier_mounts, new_mounts }, id, next, planned]) => {
+    .all([mounts, clusterId, attempt, snapshot, images])
+    .apply(async ([{ earlier_mounts, new_mounts }, id, next, planned, savedImages]) => {
       const last = await history;
       const { savedMounts, deployedFor } = last;
       return JSON.stringify({
@@ -90,6 +91,8 @@ export function saveMounts(
         attempt: deployedFor?.includes(next) ? savedMounts?.attempt : next,
         attempts: deployedFor?.includes(next) ? savedMounts?.attempts : attemptsToSave(last, planned),
         recovery: deployedFor?.includes(next) ? savedMounts?.recovery : await recoveryRecord(context),
+        // LEGACY: the upgrade from version 0.13.0 adds this value, even if the stack is unchanged.
+        images: savedImages ?? savedMounts?.images,
       } satisfies SavedMounts);
     });
 

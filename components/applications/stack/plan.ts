@@ -7,9 +7,10 @@ import { log } from "../../common/log";
 import { deferred, known } from "../../common/run";
 import { advise } from "../../last-state/advice";
 import { unreadableStateError } from "../../last-state/read";
-import type { EnvSource } from "../../last-state/stacks";
+import type { EnvSource, SavedImages } from "../../last-state/stacks";
 import { nameImages, type ProvidedImages, provideImages, withImages } from "./build/images";
 import { secretArgumentHazards } from "./build/known-secrets";
+import { rebuildOf } from "./build/tags";
 import type { Upload } from "./build/upload";
 import { type Compose, inspectCompose, readCompose, type Sources } from "./compose/compose";
 import { folderOf } from "./compose/load/files";
@@ -35,6 +36,9 @@ import { secretNames, unusedVariableWarnings, variablesAsText } from "./variable
 interface RealStack extends Compose {
   /** The hash of the sources of each image that is built for the stack. */
   readonly imageSources: Record<string, string>;
+  /** See `Rebuild.salt`. Absent if the stack builds no images. */
+  readonly buildSalt?: string;
+  readonly savedImages?: SavedImages;
   readonly origin: Origin;
   readonly hazardRecord: HazardRecord;
   /** The warnings about sample secrets, which `status` repeats. */
@@ -132,9 +136,10 @@ export function planOf(context: StackContext): Plan {
       repository,
       stack: name,
       cluster,
-      redeploy,
+      settingPrefix,
+      rebuild: rebuildOf(redeploy, last),
+      history: last,
       commit: origin.commit,
-      isNew: last.isNew,
       secrets: [
         ...secrets,
         ...passwords,
@@ -144,7 +149,7 @@ export function planOf(context: StackContext): Plan {
       deployed,
       parent,
     };
-    const named = building && nameImages(real, building);
+    const named = building && (await nameImages(real, merged, building));
 
     const hazardRecord = await refuseNewHazards(context, named ? withImages(real, named) : real, [
       ...real.hazards,
@@ -182,8 +187,10 @@ export function planOf(context: StackContext): Plan {
       value => !secrets.includes(value),
     );
     const sampleKeys = warningsOf(keys);
+    const built = named &&
+      named.images.size > 0 && { buildSalt: building.rebuild.salt, savedImages: named.saved };
     return {
-      real: { ...real, hidden, plain, imageSources, origin, hazardRecord, sampleKeys, envSources },
+      real: { ...real, ...built, hidden, plain, imageSources, origin, hazardRecord, sampleKeys, envSources },
       redacted,
       masked,
     };

@@ -71,7 +71,7 @@ class Version:
     # A salted hash of each part that a rollback cannot change, such as `mounts`.
     shape: Mapping[str, str]
     # For a built image: a hash of its sources, without the stack's compose files and the commit's hash.
-    # A `+` and a hash of the stack's `redeploy` follow.
+    # A `+` and a hash that changes with the stack's `redeploy` follow.
     source: str = ""
     # The mounts that the label `move-files` names. LEGACY: version 0.8.0 did not record them.
     moved: Optional[Sequence[str]] = None

@@ -63,9 +63,11 @@ import { PREPARED_IMAGE } from "./hosts/prepared-image";
 import { ROLLOUTS } from "./hosts/rollouts";
 import { STOCK } from "./hosts/stock";
 import { BUILD_CONTEXTS } from "./images/build-contexts";
+import { BUILD_SOURCES } from "./images/build-sources";
 import { HAZARDS } from "./images/hazards";
 import { IMAGE_CLEANUP } from "./images/image-cleanup";
 import { IMAGE_STORE } from "./images/image-store";
+import { MONOREPO } from "./images/monorepo";
 import { FIRST_HOUR } from "./ingress/first-hour";
 import { FIRST_SHOP } from "./ingress/first-shop";
 import { GROWTH } from "./ingress/growth";
@@ -204,7 +206,7 @@ export const GROUPS: readonly Group[] = [
 
   // Images and the ingress
   about(["images"], ...IMAGE_CLEANUP),
-  ...eachAbout(["images"], BUILD_CONTEXTS, HAZARDS, ...IMAGE_STORE),
+  ...eachAbout(["images"], BUILD_CONTEXTS, BUILD_SOURCES, HAZARDS, MONOREPO, ...IMAGE_STORE),
   ...eachAbout(["ingress", "images"], FIRST_SHOP, ...FIRST_HOUR),
   ...eachAbout(["ingress"], ...INGRESS_SCENARIOS, GROWTH),
 

@@ -18,6 +18,8 @@ export interface Run extends Recording {
   readonly refusal?: string;
   /** The services whose images the run has built. */
   readonly built: string[];
+  /** What each of those builds was given. */
+  readonly builds: Omit<buildx.BuildRun, "onReuse">[];
 }
 
 export interface RunOptions {
@@ -30,6 +32,10 @@ export interface RunOptions {
   readonly withoutStack?: boolean;
   /** The names of further stacks, each with one harmless service. */
   readonly others?: readonly string[];
+  /** The images that the registry already has. */
+  readonly pushed?: readonly string[];
+  /** Whether each base image has `ONBUILD`. The registries do not answer for any other image. */
+  readonly onbuild?: Readonly<Record<string, boolean>>;
 }
 
 const START = process.cwd();
@@ -61,15 +67,22 @@ export async function deployShop({
   preview,
   withoutStack,
   others = [],
+  pushed = [],
+  onbuild = {},
 }: RunOptions = {}): Promise<Run> {
   const world = await startRecording({ preview, answers: last && after(last) });
   const built: string[] = [];
+  const builds: Run["builds"] = [];
   jest.spyOn(buildx, "whyNoBuildx").mockResolvedValue(undefined);
   jest.spyOn(buildx, "isDockerStopped").mockReturnValue(false);
-  jest.spyOn(buildx, "isPushed").mockResolvedValue(false);
-  jest
-    .spyOn(buildx, "runBuild")
-    .mockImplementation(({ service }) => Promise.resolve(void built.push(service)));
+  jest.spyOn(buildx, "isPushed").mockImplementation(image => Promise.resolve(pushed.includes(image)));
+  jest.spyOn(buildx, "hasLocalOnbuild").mockResolvedValue(undefined);
+  jest.spyOn(buildx, "hasRemoteOnbuild").mockImplementation(image => Promise.resolve(onbuild[image]));
+  jest.spyOn(buildx, "runBuild").mockImplementation(run => {
+    built.push(run.service);
+    builds.push(run);
+    return Promise.resolve();
+  });
 
   // A rejected Output would fail the test, so the first refusal is noted, and what follows it is discarded.
   let refused: Partial<Run> | undefined;
@@ -88,7 +101,7 @@ export async function deployShop({
   for (const name of others)
     new SwarmStack(name, { cluster: access, compose: '{"services":{"web":{"image":"i"}}}' });
   await quiet();
-  return { ...world, built, ...refused };
+  return { ...world, built, builds, ...refused };
 }
 
 /** Returns the state after a deployment has failed on the manager, which removes its Command. */
@@ -119,7 +132,7 @@ export function withFormerRules(run: Recording): Recording {
   return withInputs(run, strip);
 }
 
-function withInputs(run: Recording, change: (stdin: string) => string): Recording {
+export function withInputs(run: Recording, change: (stdin: string) => string): Recording {
   const state = Object.entries(run.state).map(([urn, { outputs }]) =>
     /-stack-(deploy|mounts)$/.test(urn)
       ? ([urn, { outputs: { ...outputs, stdin: change(String(outputs.stdin)) } }] as const)

@@ -22,7 +22,7 @@ export async function buildAhead(builds: readonly PlannedBuild[], signal: AbortS
 }
 
 async function fillCache(planned: PlannedBuild, signal: AbortSignal): Promise<void> {
-  if (planned.usesRegistry && (await isPushed(planned.image, signal))) return;
+  if (planned.usesRegistry && !planned.pulls && (await isPushed(planned.image, signal))) return;
 
   const options = planned.build.options.filter(option => !option.startsWith("--cache-to="));
   const silent = { hide: () => "", onProgress: () => undefined };

@@ -9,6 +9,7 @@ import type { Build } from "../compose/translate/builds";
 
 const BUILD_SECONDS = 3600;
 const QUERY_SECONDS = 60;
+const INSPECT_SECONDS = 20;
 /** How many lines from the end of a failed build's output the error message includes. */
 const LAST_LINES = 25;
 /** https://docs.github.com/en/packages/working-with-a-github-packages-registry/working-with-the-container-registry */
@@ -26,6 +27,8 @@ interface DockerOptions {
   readonly stdin?: string;
   readonly signal?: AbortSignal;
   readonly onLine?: (line: string) => void;
+  /** How many characters from the end of the output are kept. */
+  readonly maxLength?: number;
 }
 
 /** The running commands, which are killed when this process exits. */
@@ -36,14 +39,14 @@ process.once("exit", () => running.forEach(child => child.kill()));
 function docker(
   args: readonly string[],
   seconds: number,
-  { env, stdin = "", onLine, signal }: DockerOptions = {},
+  { env, stdin = "", onLine, signal, maxLength = 100_000 }: DockerOptions = {},
 ): Promise<Outcome> {
   return new Promise(resolve => {
     const child = spawn("docker", args, { env: { ...process.env, ...env }, timeout: seconds * 1000, signal });
     running.add(child);
     let output = "";
     const onData = (part: Buffer) => {
-      output = (output + part.toString()).slice(-100_000);
+      output = (output + part.toString()).slice(-maxLength);
       // Report only the titles of build steps as progress, because the output of a step may contain secrets.
       const [, step] = /^#\d+ (\[.*|pushing layers)$/m.exec(part.toString()) ?? [];
       if (step) onLine?.(step);
@@ -110,6 +113,25 @@ export async function isBuilderLocal(signal: AbortSignal): Promise<boolean> {
   return urls.length > 0 && urls.every(url => /^(unix|npipe):\/\//m.test(url));
 }
 
+/** Returns whether the selected builder is part of the engine, and so starts from the engine's images. */
+export async function usesLocalImages(): Promise<boolean> {
+  return /^Driver: +docker$/m.test((await docker(["buildx", "inspect"], INSPECT_SECONDS)).output);
+}
+
+/** Returns whether the engine's copy of an image has `ONBUILD` instructions, or `undefined` if there is no copy. */
+export const hasLocalOnbuild = (image: string): Promise<boolean | undefined> =>
+  hasOnbuild(["image", "inspect", "--format={{json .Config}}", "--", image]);
+
+/** Returns whether an image in a registry has `ONBUILD` instructions, or `undefined` if the registry does not tell. */
+export const hasRemoteOnbuild = (image: string): Promise<boolean | undefined> =>
+  hasOnbuild(["buildx", "imagetools", "inspect", "--format={{json .Image}}", "--", image]);
+
+/** @param args - A command that prints the config of an image, or the config for each of its platforms. */
+async function hasOnbuild(args: readonly string[]): Promise<boolean | undefined> {
+  const { succeeded, output } = await docker(args, INSPECT_SECONDS, { maxLength: Infinity });
+  return succeeded ? /"OnBuild":\s*\[\s*"/.test(output) : undefined;
+}
+
 /** One image to build. */
 export interface BuildRun {
   /** The first of the services that share the image. */
@@ -121,6 +143,8 @@ export interface BuildRun {
   /** Masks the secrets in the build's output. */
   readonly hide: (text: string) => string;
   readonly onProgress: (step: string) => void;
+  /** Is called if the image already exists, so that no build runs. */
+  readonly onReuse: () => void;
   /** Stops the build. */
   readonly signal?: AbortSignal;
 }
@@ -145,7 +169,7 @@ export const csvField = (key: string, value: string): string => `"${key}=${value
  * @throws BuildError
  */
 export async function runBuild(
-  { image, build, pulls, hide, onProgress, signal }: BuildRun,
+  { image, build, pulls, hide, onProgress, signal }: Omit<BuildRun, "onReuse">,
   destination: readonly string[],
 ): Promise<void> {
   const { context, dockerfile, args, labels, target, platforms, options } = build;

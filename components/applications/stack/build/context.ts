@@ -4,9 +4,7 @@ import * as path from "node:path";
 
 import type { Build } from "../compose/translate/builds";
 import { Dockerignore, type Match } from "./dockerignore";
-
-/** Git and Pulumi files are left out of the image hash: they change constantly, and images are not built from them. */
-const GIT_OR_PULUMI_FILE = /^(\.git|\.pulumi|Pulumi(\..+)?\.ya?ml)$/;
+import { GIT_OR_PULUMI_NAME, type Owner, ownerOf, type Project } from "./owners";
 
 /** A file, a link or a folder in a build context. */
 export interface Entry {
@@ -15,6 +13,8 @@ export interface Entry {
   readonly type: Dirent;
   /** Whether this is a folder that is empty after applying `.dockerignore`. */
   readonly isEmptyFolder: boolean;
+  /** Set for what Git or the Pulumi project keeps for itself. The contents of such a folder are not listed. */
+  readonly owner?: Owner;
 }
 
 /** The settings of a build that select its files. */
@@ -50,25 +50,32 @@ export function isIgnored(build: Build, file: string): boolean {
  * Returns the entries of a build context, in the same order on every machine. A folder is listed after its contents.
  * @throws InvalidPattern, or a file system error if a folder cannot be read.
  */
-export function entriesOf(build: BuildFiles): Entry[] {
+export function entriesOf(build: BuildFiles, project?: Project): Entry[] {
+  const { context } = build;
   const rules = rulesOf(build);
   const entries: Entry[] = [];
 
-  /**
-   * Returns whether the folder contains anything that `.dockerignore` does not exclude. Git and Pulumi files count
-   * here, although they are left out of the returned list of entries.
-   */
+  /** Returns whether the folder contains anything that `.dockerignore` does not exclude. */
   const walk = (folder: string, parent?: Match): boolean => {
     let hasEntries = false;
-    for (const type of listFolder(path.join(build.context, folder), parent?.isIgnored ?? false)) {
+    for (const type of listFolder(path.join(context, folder), parent?.isIgnored ?? false)) {
       const name = folder + type.name;
       const match = rules.match(name, parent);
-      const isListed = !GIT_OR_PULUMI_FILE.test(type.name);
-      const isEntered = isListed && type.isDirectory() && (!match.isIgnored || rules.mayIncludeIn(name));
-      const hasIncludedChildren = isEntered && walk(`${name}/`, match);
+      const mayHaveChildren = type.isDirectory() && (!match.isIgnored || rules.mayIncludeIn(name));
+      const owner = GIT_OR_PULUMI_NAME.test(type.name)
+        ? ownerOf(path.join(context, name), context, project)
+        : undefined;
+      if (owner) {
+        // An exception such as `!.git/HEAD` gives the build a part of an ignored folder.
+        if (!match.isIgnored || mayHaveChildren) entries.push({ name, type, isEmptyFolder: false, owner });
+        hasEntries ||= !match.isIgnored;
+        continue;
+      }
+
+      const hasIncludedChildren = mayHaveChildren && walk(`${name}/`, match);
       if (match.isIgnored && !hasIncludedChildren) continue;
       hasEntries = true;
-      if (isListed) entries.push({ name, type, isEmptyFolder: type.isDirectory() && !hasIncludedChildren });
+      entries.push({ name, type, isEmptyFolder: type.isDirectory() && !hasIncludedChildren });
     }
     return hasEntries;
   };

@@ -4,12 +4,12 @@
  */
 import * as path from "node:path";
 
-import { readText } from "../../../common/text";
 import { interpolate } from "../compose/load/variables";
 import type { Build } from "../compose/translate/builds";
-import { isFolder, isInside, unlessUnreadable } from "../compose/translate/folders";
+import { isFolder, isInside } from "../compose/translate/folders";
 import { getOwnProperty } from "../compose/tree";
 import { isIgnored } from "./context";
+import { dockerfileOf } from "./instructions";
 
 /** Stands for `$BUILDARCH`, which differs between the machines of a team. */
 export const BUILDER_ARCHITECTURE = "builder";
@@ -26,6 +26,8 @@ export interface Copy {
 
 interface Run {
   readonly words: readonly string[];
+  /** The lines of its here-documents. */
+  readonly script: string;
   /** The local files that its stage has by then. */
   readonly copies: readonly Copy[];
 }
@@ -80,9 +82,10 @@ export function stagesOf(build: Build): Stage[] {
     return referenced;
   };
 
-  for (const line of instructionsOf(build)) {
+  for (const instruction of dockerfileOf(build).instructions) {
     const stage = stages.at(-1) ?? preamble;
-    const [, keyword = "", flags = "", rest = ""] = /^(\w+)\s+((?:--\S+\s+)*)(.*)/.exec(line) ?? [];
+    const { keyword, rest, script } = instruction;
+    const flags = instruction.flags.join(" ");
     const lookUp = (name: string) =>
       getOwnProperty({ ...preamble.args, ...stage.args, ...build.args, ...stage.environment }, name) ?? "";
     const expand = (text: string) =>
@@ -90,7 +93,7 @@ export function stagesOf(build: Build): Stage[] {
     const words = expand(rest);
     const [first = ""] = words;
 
-    switch (keyword.toUpperCase()) {
+    switch (keyword) {
       case "FROM": {
         const [platform] = expand(/--platform=(\S+)/.exec(flags)?.[1] ?? "");
         stages.push({
@@ -122,7 +125,7 @@ export function stagesOf(build: Build): Stage[] {
         const bindMounts = /--mount=(?!\S*(type=(?!bind)|from=))/.test(flags)
           ? [{ from: build.context, to: stage.workdir }]
           : [];
-        stage.runs.push({ words, copies: [...stage.copies, ...bindMounts] });
+        stage.runs.push({ words, script, copies: [...stage.copies, ...bindMounts] });
         break;
       }
       case "HEALTHCHECK":
@@ -188,23 +191,6 @@ function platformArgs({ platforms: [target = ""] }: Build): Record<string, strin
     TARGETPLATFORM: target,
     TARGETARCH: target.split("/")[1] ?? "",
   };
-}
-
-/** Returns a Dockerfile's instructions, each on one line, without comments and here-documents. */
-function instructionsOf({ context, dockerfile }: Build): string[] {
-  const text =
-    "text" in dockerfile
-      ? dockerfile.text
-      : unlessUnreadable(() => readText(path.resolve(context, dockerfile.path)));
-
-  return (text ?? "")
-    .split("\n")
-    .map(line => line.trim())
-    .filter(line => line && !line.startsWith("#"))
-    .join("\n")
-    .replaceAll("\\\n", " ")
-    .replaceAll(/<<-?["']?(\w+)\b[^]*?\n\1$/gm, "")
-    .split("\n");
 }
 
 /** Splits the arguments of an instruction, in its JSON form or its shell form. */

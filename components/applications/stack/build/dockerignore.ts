@@ -98,7 +98,7 @@ function parse(line: string): Pattern {
  * Returns a function that tests a path against a `.dockerignore` pattern.
  * @throws SyntaxError if the pattern is invalid.
  */
-function matcherOf(text: string): (name: string) => boolean {
+export function matcherOf(text: string): (name: string) => boolean {
   // A literal pattern, with at most a `**` at one end, needs only a string comparison.
   const isPlain = (part: string) => !/[*?[\]\\]/.test(part);
   if (isPlain(text)) return name => name === text;

@@ -4,6 +4,8 @@
  *
  * A build is not a Pulumi resource, because it leaves nothing to delete, and its secrets must stay out of the state.
  */
+import * as path from "node:path";
+
 import * as pulumi from "@pulumi/pulumi";
 
 import { raise, type ValidationError } from "../../../common/errors";
@@ -11,27 +13,26 @@ import { CLUSTER_REPOSITORY, storeRepository } from "../../../common/image-store
 import { describesChanges, log, logActivity, logMessage } from "../../../common/log";
 import { stackChecks } from "../../../common/run";
 import { record } from "../../../common/run-record";
+import type { SavedImages, StackHistory } from "../../../last-state/stacks";
 import type { ProgramCluster } from "../../../ssh/access";
 import { surroundings } from "../../../surroundings/surroundings";
-import type { Compose } from "../compose/compose";
+import type { Compose, Merged } from "../compose/compose";
 import { HIDDEN } from "../compose/load/variables";
-import type { Build } from "../compose/translate/builds";
 import type { Tree } from "../compose/tree";
 import type { Hazard } from "../hazard";
 import type { PlannedBuild } from "./ahead";
 import { buildAll } from "./build-all";
 import { type BuildRun, isDockerStopped, isPushed, runBuild, whyNoBuildx } from "./buildx";
-import { ignoreFileOf } from "./context";
-import { InvalidPattern } from "./dockerignore";
-import { Hasher } from "./hash";
-import { copiedSecretHazards, copiedSecretsOf } from "./known-secrets";
-import { privateFileWarnings, secretLeakErrors } from "./leaks";
-import { platformWarnings } from "./platform";
+import { missingContentHazards } from "./checkout";
+import { checkBuilds, unreadableError } from "./checks";
+import { parentImageHazards } from "./parent-images";
+import { type Rebuild, type TaggedImage, Tagger } from "./tags";
 import { uncommittedFileWarnings } from "./uncommitted";
 import { storeErrors, Upload } from "./upload";
 
 /** Matches an image repository without a tag: https://github.com/distribution/reference/blob/v0.6.0/reference.go */
 const REPOSITORY = /^[a-z\d][a-z\d.-]*(:\d+)?(\/[a-z\d]([\w.-]*[a-z\d])?)+$/;
+const FRESH_OPTIONS = ["--pull", "--no-cache"];
 
 /** The context shared by all image builds of a stack. */
 export interface BuildSettings {
@@ -40,9 +41,11 @@ export interface BuildSettings {
   readonly stack: string;
   readonly cluster?: ProgramCluster;
   readonly repository: string;
-  readonly redeploy: string;
+  /** Such as `stacks.shop.`, or empty in the user's own program. */
+  readonly settingPrefix: string;
+  readonly rebuild: Rebuild;
+  readonly history: StackHistory;
   readonly commit: string;
-  readonly isNew: boolean;
   /** Values that must be masked in the build output. */
   readonly secrets: readonly string[];
   /** A copy of the build settings in which each secret variable is replaced by the placeholder `HIDDEN`. */
@@ -61,9 +64,9 @@ export interface ProvidedImages {
 
 /** The images of a stack, before any of them is built. */
 export interface NamedImages {
-  /** The name of each service's image, tagged with its content hash. */
-  readonly images: ReadonlyMap<string, string>;
-  readonly hasher: Hasher;
+  /** The image of each service that has a `build`. */
+  readonly images: ReadonlyMap<string, TaggedImage>;
+  readonly saved: SavedImages;
   readonly hazards: readonly Hazard[];
 }
 
@@ -77,22 +80,21 @@ export interface NamedImages {
 export async function provideImages(
   real: Compose,
   redacted: Compose,
-  { images, hasher }: NamedImages,
+  { images }: NamedImages,
   settings: BuildSettings,
 ): Promise<ProvidedImages> {
   const { errorPrefix, repository, deployed, parent } = settings;
   for (const compose of [real, redacted]) setImages(compose, images);
   const runs = buildRunsOf(real, images, settings);
-  const sources = Object.fromEntries(
-    runs.map(({ image, build }) => [image, hasher.sourceOf(build, settings.commit)]),
-  );
+  const sources = Object.fromEntries(images.values().map(({ image, source }) => [image, source]));
   if (!surroundings().buildsImages) return { sources };
 
   const changed = runs.filter(({ image }) => !deployed.includes(`"${image}"`));
   const usesStore = repository === CLUSTER_REPOSITORY;
+  for (const run of runs) if (!changed.includes(run)) run.onReuse();
 
   // Check that this machine can build the images that the last deployment did not have.
-  if (surroundings().makesOptionalRequests && settings.isNew && changed.length > 0) {
+  if (surroundings().makesOptionalRequests && settings.history.isNew && changed.length > 0) {
     const check = requireDocker(changed, settings);
     stackChecks().push(check);
     await check;
@@ -101,7 +103,7 @@ export async function provideImages(
   raise(errorPrefix, problem ? [{ path: "build", reason: problem }] : []);
 
   for (const { service, build } of describesChanges() ? changed : [])
-    for (const warning of uncommittedFileWarnings(service, build, hasher.contextOf(build).entries))
+    for (const warning of uncommittedFileWarnings(service, build, images.get(service)?.sources.entries ?? []))
       void log.warn(warning, parent);
   if (pulumi.runtime.isDryRun()) {
     for (const { service, image, build, pulls } of changed) {
@@ -114,9 +116,9 @@ export async function provideImages(
   }
   // Unlike a registry, the store can lose a deployed image: with its only droplet.
   if (usesStore && runs.length > 0) {
-    const upload = new Upload(runs, errorPrefix, parent);
-    if (settings.isNew) upload.startBuilds();
-    else upload.startEarly(changed);
+    const upload = new Upload(runs, changed, errorPrefix, parent);
+    if (settings.history.isNew) upload.startBuilds();
+    else upload.startEarly();
     return { sources, upload };
   }
 
@@ -125,14 +127,18 @@ export async function provideImages(
 }
 
 /** Checks the builds, and names their images. */
-export function nameImages(real: Compose, settings: BuildSettings): NamedImages {
-  const { errorPrefix, stack, cluster, repository, redeploy, masked, parent } = settings;
-  const { tags, errors, hazards, hasher } = checkBuilds(
-    real,
-    masked,
-    redeploy,
-    text => void log.warn(text, parent),
-  );
+export async function nameImages(
+  real: Compose,
+  merged: Merged | undefined,
+  settings: BuildSettings,
+): Promise<NamedImages> {
+  const { errorPrefix, stack, cluster, repository, commit, rebuild, history, masked, parent } = settings;
+  const project = {
+    folder: path.resolve(pulumi.getRootDirectory()),
+    name: pulumi.getProject(),
+    stack: pulumi.getStack(),
+  };
+  const { errors, hazards, reader } = checkBuilds(real, masked, text => void log.warn(text, parent), project);
   const usesStore = repository === CLUSTER_REPOSITORY;
   raise(errorPrefix, [
     ...(usesStore ? storeErrors(real.builds, cluster) : repositoryErrors(repository)),
@@ -140,7 +146,29 @@ export function nameImages(real: Compose, settings: BuildSettings): NamedImages 
   ]);
 
   const prefix = usesStore ? storeRepository(stack) : repository;
-  return { images: new Map([...tags].map(([name, tag]) => [name, `${prefix}:${tag}`])), hasher, hazards };
+  const tagger = new Tagger(reader, { repository: prefix, commit, rebuild, history });
+  const results = await Promise.all(
+    Object.entries(real.builds).map(([service, build]) =>
+      tagger.tag(build).then(
+        tagged => ({ service, build, tagged }),
+        (error: unknown) => unreadableError(service, build, error),
+      ),
+    ),
+  );
+  raise(
+    errorPrefix,
+    results.filter(result => "reason" in result),
+  );
+
+  const { saved } = tagger;
+  const images = new Map<string, TaggedImage>();
+  for (const { service, build, tagged } of results.filter(result => "tagged" in result)) {
+    images.set(service, tagged);
+    reader.record(build, tagged.sources);
+    hazards.push(...missingContentHazards(service, build, tagged.sources, saved.formerlyMissing));
+  }
+  if (merged) hazards.push(...parentImageHazards(stack, real, merged, images));
+  return { images, saved, hazards };
 }
 
 /** Returns a validation error unless `build.repository` is `cluster` or a valid repository name. */
@@ -150,55 +178,6 @@ export function repositoryErrors(repository: string): ValidationError[] {
   const reason =
     "must be a repository in lower case and without a tag, such as `ghcr.io/team/shop`. To use the cluster's image store instead of a registry, set the value `cluster`";
   return [{ path: "build.repository", reason }];
-}
-
-/**
- * Reads each build's files. Returns the content hashes by service, the validation errors, and the secrets
- * that would be copied into images. Warns about other private files and mismatched platforms.
- * @param real - The stack with its secret values.
- * @param masked - The same builds with each secret variable replaced by a placeholder.
- * @param redeploy - The stack's `redeploy` argument, which is part of each hash.
- */
-export function checkBuilds(
-  real: Compose,
-  masked: Compose["builds"],
-  redeploy: string,
-  warn: (text: string) => void,
-): { tags: Map<string, string>; errors: ValidationError[]; hazards: Hazard[]; hasher: Hasher } {
-  const hazards: Hazard[] = [];
-  const errors: ValidationError[] = [];
-  const hasher = new Hasher(redeploy, real.composeFiles);
-  const tags = new Map<string, string>();
-  for (const [name, build] of Object.entries(real.builds)) {
-    errors.push(...secretLeakErrors(name, build, masked[name], real));
-    try {
-      tags.set(name, hasher.of(build));
-      const { entries } = hasher.contextOf(build);
-      const copied = copiedSecretsOf(build, entries, real);
-      const sharing = Object.keys(real.builds).filter(other => real.builds[other]?.context === build.context);
-      hazards.push(...copied.flatMap(secret => copiedSecretHazards(secret, build, sharing, real)));
-
-      const others = entries.filter(entry => !copied.some(secret => secret.name === entry.name));
-      for (const warning of [
-        ...privateFileWarnings(name, build, others, real),
-        ...platformWarnings(name, build),
-      ])
-        warn(warning);
-    } catch (error) {
-      errors.push({ path: `services.${name}.build`, reason: whyUnreadable(error, build) });
-    }
-  }
-  return { tags, errors, hazards, hasher };
-}
-
-/** Returns the message for an error in reading a build's files. Rethrows any other kind of error. */
-function whyUnreadable(error: unknown, build: Build): string {
-  if (error instanceof InvalidPattern) return `${ignoreFileOf(build)}, ${error.message}`;
-  const { code, path: file } = error as NodeJS.ErrnoException;
-  if (!code) throw error;
-  return code === "ENOENT"
-    ? `${file} does not exist`
-    : `${file} cannot be read (${code}); add it to .dockerignore`;
 }
 
 /** Returns a copy of a stack in which the services have the names of their built images. */
@@ -212,30 +191,44 @@ export function withImages(compose: Compose, { images }: NamedImages): Compose {
  * Sets `image` to the built image's name for each service that has a `build`. Other services and `pre_start` hooks that
  * referred to the same `image` get the new name too.
  */
-function setImages({ file: { services } }: Compose, images: ReadonlyMap<string, string>): void {
-  const newImageByOld = new Map([...images].map(([name, image]) => [services[name]?.image, image]));
+function setImages({ file: { services } }: Compose, images: NamedImages["images"]): void {
+  const newImageByOld = new Map([...images].map(([name, { image }]) => [services[name]?.image, image]));
   newImageByOld.delete(undefined);
   for (const [name, service] of Object.entries(services)) {
     for (const hook of (service.pre_start ?? []) as Tree[])
       if (newImageByOld.has(hook.image)) hook.image = newImageByOld.get(hook.image);
-    service.image = images.get(name) ?? newImageByOld.get(service.image) ?? service.image;
+    service.image = images.get(name)?.image ?? newImageByOld.get(service.image) ?? service.image;
   }
 }
 
 /**
  * Returns the settings for building each distinct image, with functions that mask secrets in the output and log the
  * progress. Several services may share an image.
- * @param images - Maps each service to the name of its image.
  */
-function buildRunsOf(
-  real: Compose,
-  images: ReadonlyMap<string, string>,
-  settings: BuildSettings,
-): BuildRun[] {
-  const { redeploy, secrets, parent } = settings;
-  const runs = new Map<string, BuildRun>();
-  for (const [service, build] of Object.entries(real.builds)) {
-    const image = images.get(service) ?? "";
+function buildRunsOf(real: Compose, images: NamedImages["images"], settings: BuildSettings): BuildRun[] {
+  const { rebuild, secrets, settingPrefix, parent } = settings;
+  const byImage = Map.groupBy(Object.entries(real.builds), ([service]) => images.get(service)?.image ?? "");
+
+  return [...byImage].flatMap(([image, builds]) => {
+    const [[service, first] = []] = builds;
+    if (service === undefined || !first) return [];
+
+    // Any of the services may ask for a fresh build.
+    const fresh = builds.flatMap(([, { options }]) =>
+      options.filter(option => FRESH_OPTIONS.includes(option)),
+    );
+    const build = { ...first, options: [...new Set([...first.options, ...fresh])] };
+    const freshKeys = builds.flatMap(([name, { freshKeys: keys = [] }]) =>
+      keys.map(key => `\`services.${name}.${key}\``),
+    );
+    const onReuse = () => {
+      if (freshKeys.length > 0)
+        void log.warn(
+          `services.${service}.build: an image of the same sources exists, so no build runs, despite ${freshKeys.join(" and ")}. To rebuild the image, change \`${settingPrefix}redeploy\``,
+          parent,
+        );
+    };
+
     const buildSecrets = Object.values(build.secrets).flatMap(secret =>
       "value" in secret ? secret.value : [],
     );
@@ -245,15 +238,13 @@ function buildRunsOf(
         .filter(secret => secret.length >= 4)
         .reduce((redacted, secret) => redacted.replaceAll(secret, HIDDEN), text);
     const onProgress = (step: string) => logActivity(parent, `building ${service}`, step);
-    if (!runs.has(image))
-      runs.set(image, { service, image, build, pulls: redeploy !== "", hide, onProgress });
-  }
-  return [...runs.values()];
+    return { service, image, build, pulls: rebuild.pulls, hide, onProgress, onReuse };
+  });
 }
 
-/** Builds and pushes an image, unless its registry already has the image. */
+/** Builds and pushes an image, unless its registry already has the image, and `redeploy` is unchanged. */
 async function push(run: BuildRun, parent: pulumi.Resource): Promise<void> {
-  if (await isPushed(run.image)) return;
+  if (!run.pulls && (await isPushed(run.image))) return run.onReuse();
 
   await runBuild(run, ["--push", `--tag=${run.image}`]);
   logMessage(

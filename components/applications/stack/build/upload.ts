@@ -49,8 +49,10 @@ export class Upload {
   private readonly earlySteps = new Map<BuildRun, string>();
   private isSending = false;
 
+  /** @param changed - Those of the `runs` whose images the last deployment did not have. */
   public constructor(
     private readonly runs: readonly BuildRun[],
+    private readonly changed: readonly BuildRun[],
     private readonly errorPrefix: string,
     private readonly parent: pulumi.Resource,
   ) {
@@ -77,8 +79,8 @@ export class Upload {
    * Starts image builds in the background while Pulumi checks the cluster's resources. Failures are ignored here:
    * `send` awaits the same builds later, and reports a failure if the cluster lacks that image.
    */
-  public startEarly(runs: readonly BuildRun[]): void {
-    for (const run of runs) {
+  public startEarly(): void {
+    for (const run of this.changed) {
       this.earlySteps.set(run, "starting");
       this.build(run).catch(() => undefined);
     }
@@ -105,6 +107,7 @@ export class Upload {
       store = (await early?.resume()) ?? (await Store.open(login, this.images));
       const { missing } = store;
       const runs = this.runs.filter(({ image }) => missing.includes(image));
+      for (const run of this.changed) if (!runs.includes(run)) run.onReuse();
       // Start showing the progress of the builds that have run silently in the background.
       for (const run of runs) {
         const step = this.earlySteps.get(run);

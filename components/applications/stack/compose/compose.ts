@@ -84,6 +84,8 @@ export interface Merged {
   readonly file: ComposeFile;
   /** All keys of the services of all profiles. */
   readonly written: Tree;
+  /** The top-level `name`, with which Compose names the images that it builds. */
+  readonly projectName?: string;
   /** The services that are written under `jobs`. */
   readonly jobs: readonly string[];
   /** The names of the variables that the files refer to. */
@@ -179,6 +181,7 @@ function loadAndTranslate(
     merged: {
       file,
       written,
+      projectName: typeof loaded.tree.name === "string" ? loaded.tree.name : undefined,
       jobs: collector.jobs,
       used: new Set(used),
       lookUp,

@@ -27,11 +27,11 @@ const EMPTY_SNAPSHOT: Snapshot = {
 
 /** Reduces a deployment to what a preview compares. The values of its services are replaced by hashes. */
 export function snapshotOf(deployment: Deployment): Snapshot {
-  const { compose, redeploy, prune, origin, hazards, earlier_hazards, env_sources } = deployment;
+  const { compose, redeploy, prune, origin, hazards, earlier_hazards, env_sources, build_salt } = deployment;
   const services = mapValues(treeOf(treeOf(compose).services), service =>
     serviceSnapshot(treeOf(service), deployment),
   );
-  return { services, redeploy, prune, origin, hazards, earlier_hazards, env_sources };
+  return { services, redeploy, prune, origin, hazards, earlier_hazards, env_sources, build_salt };
 }
 
 /**
@@ -48,6 +48,14 @@ export function baselineOf(history: StackHistory): Attempts | undefined {
   // After a failure, Pulumi may keep the deleted Command in the state until it is replaced.
   const failed = hasSucceeded ? undefined : savedMounts?.attempts;
   return { touched: [], ...failed, before: snapshotOf(deployment) };
+}
+
+/** Returns whether a service of the last successful deployment had this image. */
+export function hasImage(history: StackHistory, image: string): boolean {
+  const deployed = history.deployedFor?.[0];
+  if (deployed && JSON.stringify(deployed).includes(JSON.stringify(image))) return true;
+  const services = Object.values(baselineOf(history)?.before.services ?? {});
+  return services.some(({ settings }) => settings.image === digest(image));
 }
 
 /** A failed first build leaves the stack in the state, although no deployment has begun. */

@@ -1,4 +1,5 @@
 /** Tests what `deploy` checks before and after its question, with a fake Pulumi CLI. team.slow.test.ts has the real CLI. */
+import { WHOLE_CONTEXT } from "../../../../components/applications/stack/build/reads";
 import { rmSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
 
@@ -211,7 +212,9 @@ describe("a change of a file during the question", () => {
     }));
     fake.write(
       "program.sh",
-      [...files, { kind: "build", context: fake.at("app"), time }].map(records).join("\n"),
+      [...files, { kind: "build", build: { context: fake.at("app"), paths: [WHOLE_CONTEXT] }, time }]
+        .map(records)
+        .join("\n"),
     );
   });
 

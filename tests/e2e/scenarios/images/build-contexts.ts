@@ -3,16 +3,16 @@ import * as assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
 
-import { execa } from "execa";
 import * as fc from "fast-check";
 
 import { eachOf } from "../../../../commands/common/process";
 import { InvalidPattern } from "../../../../components/applications/stack/build/dockerignore";
-import { Hasher } from "../../../../components/applications/stack/build/hash";
+import { SourceReader } from "../../../../components/applications/stack/build/sources";
 import { Outside } from "../../fixtures/outside";
 import { say } from "../../runner/make-world";
 import type { Scenario } from "../../runner/scenario";
 import { SEED } from "../../runner/seed";
+import { buildOf, buildWithBuildKit, listing } from "./buildkit";
 
 const SAMPLE = { seed: SEED, numRuns: 300 };
 const DOCKERFILE = "FROM scratch\nCOPY . /\n";
@@ -85,59 +85,23 @@ function change(folder: string, { change, index, other }: Context): void {
   }
 }
 
-/** Describes each entry below a folder, without the group's write bit. */
-function listing(folder: string, below = ""): Map<string, string> {
-  const entries = fs.readdirSync(path.join(folder, below)).flatMap((base): [string, string][] => {
-    const name = path.join(below, base);
-    const file = path.join(folder, name);
-    const stats = fs.lstatSync(file);
-    const mode = (stats.mode & 0o7757).toString(8);
-    if (stats.isDirectory()) return [[name, `folder ${mode}`], ...listing(folder, name)];
-    const link = stats.isSymbolicLink() && `link ${fs.readlinkSync(file)}`;
-    return [[name, link || `file ${mode} ${fs.readFileSync(file, "utf8")}`]];
-  });
-  return new Map(entries.sort());
-}
-
 /** Returns the content of BuildKit's image and our hash, after checking that both have the same paths. */
 async function observe(
   folder: string,
-  { env }: Outside,
+  outside: Outside,
 ): Promise<{ image: string; hash: string } | undefined> {
-  const output = `${folder}.image`;
-  fs.rmSync(output, { recursive: true, force: true });
-  // The cache of Docker 20.10 overlooks the new mode of a folder.
-  const args = ["buildx", "build", "--no-cache", "--file=-", `--output=type=local,dest=${output}`, folder];
-  const { failed, stderr } = await execa("docker", args, {
-    env,
-    input: DOCKERFILE,
-    reject: false,
-    timeout: 120_000,
-  });
-  const build = {
-    context: folder,
-    dockerfile: { text: DOCKERFILE },
-    args: {},
-    labels: {},
-    platforms: [],
-    secrets: {},
-    options: [],
-  };
-  const hasher = new Hasher("");
-  if (failed) {
-    assert.match(stderr, /pattern/);
-    assert.throws(() => hasher.of(build), InvalidPattern, stderr);
+  const build = buildOf(folder, DOCKERFILE);
+  const { image, error } = await buildWithBuildKit(build, outside);
+  const read = () => new SourceReader([]).sourcesOf(build);
+  if (!image) {
+    assert.match(error, /pattern/);
+    assert.throws(read, InvalidPattern, error);
     return undefined;
   }
-  const image = listing(output);
-  assert.deepEqual(
-    hasher
-      .contextOf(build)
-      .entries.map(({ name }) => name)
-      .sort(),
-    [...image.keys()].sort(),
-  );
-  return { image: JSON.stringify([...image]), hash: hasher.of(build) };
+
+  const { entries, hash } = read();
+  assert.deepEqual(entries.map(({ name }) => name).sort(), [...image.keys()].sort());
+  return { image: JSON.stringify([...image]), hash };
 }
 
 async function outcomeOf(folder: string, sample: Context, outside: Outside): Promise<string> {

@@ -9,7 +9,8 @@ import type { ErrorCollector } from "../errors";
 import { Budget, MAX_DEPTH } from "../limits";
 import * as shapes from "../shapes";
 import { type AddError, getOwnProperty, isTree, listOf, mapValues, type Tree, treeOf } from "../tree";
-import { isRemote, within } from "./disk";
+import { withResolvedBuildPaths } from "./build-paths";
+import { within } from "./disk";
 import { inLongForms, ITEMS, withShellFolder } from "./long-forms";
 import { type Resets, shortForms, withoutRepeats } from "./merge";
 import { interpolate, type LookUp } from "./variables";
@@ -216,7 +217,7 @@ function withInheritedEnvironment(service: Tree, { lookUp, keepsReferences }: La
  */
 function withLongItems(service: Tree, layerContext: LayerContext): Tree {
   return mapValues(service, (value, key) => {
-    if (key === "build" && isTree(value)) return withResolvedContext(value, layerContext.folder);
+    if (key === "build" && isTree(value)) return withResolvedBuildPaths(value, layerContext.folder);
 
     const expand = getOwnProperty(ITEMS, key);
     if (!expand || value === null) return value;
@@ -233,16 +234,6 @@ function withLongItems(service: Tree, layerContext: LayerContext): Tree {
       return items;
     });
   });
-}
-
-/**
- * Resolves a build context relative to its compose file's folder. If this file sets no context, stores the folder in
- * `x-folder`, which becomes the context unless another file sets one.
- */
-function withResolvedContext(build: Tree, folder: string): Tree {
-  const { context } = build;
-  if (typeof context !== "string") return { ...build, "x-folder": folder };
-  return { ...build, context: isRemote(context) ? context : within(folder, context) };
 }
 
 /**

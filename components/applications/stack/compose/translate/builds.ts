@@ -24,7 +24,12 @@ export interface Build {
   readonly secrets: Readonly<Record<string, { readonly file: string } | { readonly value: string }>>;
   /** Extra options for `docker buildx build` that are not part of the image's content hash. */
   readonly options: readonly string[];
+  /** The service's keys that ask for a fresh build, such as `build.pull`. */
+  readonly freshKeys?: readonly string[];
 }
+
+export const FROM_ONE_DOCKERFILE =
+  "To build one image from another, put both into one Dockerfile as stages, refer to the first stage by its name, and give each service a `build.target` and a `build.context` that contains the files of both stages";
 
 const BUILD = keys({
   ...all(string, "context", "dockerfile", "dockerfile_inline", "target", "network", "x-folder"),
@@ -33,18 +38,13 @@ const BUILD = keys({
   args: environment,
   labels: values,
   secrets: items(keys(all(string, "source", "target"))),
+  additional_contexts: refused(
+    `is not supported. To read a further folder, choose a \`context\` that contains both folders. ${FROM_ONE_DOCKERFILE}`,
+  ),
   ...all(dropped, "tags", "provenance", "sbom"),
   ...all(
     refused("is not passed to `docker buildx`; remove it, or build the image yourself and set `image`"),
-    ...([
-      "additional_contexts",
-      "entitlements",
-      "extra_hosts",
-      "isolation",
-      "privileged",
-      "shm_size",
-      "ulimits",
-    ] as const),
+    ...(["entitlements", "extra_hosts", "isolation", "privileged", "shm_size", "ulimits"] as const),
   ),
 });
 
@@ -120,6 +120,11 @@ export function buildsOf(file: ComposeFile, translation: TranslationContext): Re
       labels,
       target,
       options,
+      freshKeys: [
+        ...(build.pull ? ["build.pull"] : []),
+        ...(build.no_cache ? ["build.no_cache"] : []),
+        ...(service.pull_policy === "build" ? ["pull_policy"] : []),
+      ],
     };
     return [[name, settings]];
   });

@@ -23,6 +23,26 @@ test("a build is merged as in Compose, and begins in the folder of its file", ()
   expect(read(files).errors.join()).toContain("set `build.repository` on the stack");
 });
 
+test("the paths of a build are relative to the compose file that has them", () => {
+  const ssh = "ssh: [default, 'deps=./keys/a,/keys/b']";
+  const caches = "cache_from: ['type=local,src=cache', shop/web], cache_to: ['dest=./cache,type=local']";
+  const files = {
+    "compose.yaml": `include: [sub/c]\nservices: {web: {build: {${ssh}, ${caches}}}}`,
+    "sub/c": "services: {api: {build: {context: .., ssh: {default: null, deps: id}}}}",
+  };
+  const { errors, builds } = read(files, { builds: true });
+  const root = String(builds.web?.context);
+  expect(errors).toEqual([]);
+  expect(builds.web?.options).toEqual([
+    `--cache-from=type=local,src=${root}/cache`,
+    "--cache-from=shop/web",
+    `--cache-to=dest=${root}/cache,type=local`,
+    "--ssh=default",
+    `--ssh=deps=${root}/keys/a,/keys/b`,
+  ]);
+  expect(builds.api?.options).toEqual(["--ssh=default", `--ssh=deps=${root}/sub/id`]);
+});
+
 /** Returns the faults and warnings of the build of `web`. The variable SECRET is a secret of Pulumi. */
 function leaks(keys: string, files: Contents = {}, rest = ""): { errors: string[]; warnings: string[] } {
   return inFolder({ "compose.yaml": `services: { web: { ${keys} } }\n${rest}`, ...files }, folder => {

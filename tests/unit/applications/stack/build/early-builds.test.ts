@@ -17,13 +17,19 @@ describe("an early build", () => {
       image: "web:1",
       hide: String,
       onProgress: jest.fn(),
+      onReuse: jest.fn(),
     } as unknown as BuildRun;
     const build = jest.spyOn(exported, "buildAndExport").mockReturnValue(result);
     const open = jest
       .spyOn(Store, "open")
       .mockResolvedValue({ missing, close: jest.fn() } as unknown as Store);
-    const upload = new Upload([run], "shop", Object.create(pulumi.Resource.prototype) as pulumi.Resource);
-    upload.startEarly([run]);
+    const upload = new Upload(
+      [run],
+      [run],
+      "shop",
+      Object.create(pulumi.Resource.prototype) as pulumi.Resource,
+    );
+    upload.startEarly();
     return { build, open, send: () => upload.send({ host: "127.0.0.1" }) };
   }
 

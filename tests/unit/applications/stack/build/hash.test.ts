@@ -2,7 +2,8 @@ import { chmodSync, symlinkSync, utimesSync } from "node:fs";
 import * as path from "node:path";
 
 import { Dockerignore, lineFor } from "../../../../../components/applications/stack/build/dockerignore";
-import { Hasher } from "../../../../../components/applications/stack/build/hash";
+import { codeHashOf, tagOf } from "../../../../../components/applications/stack/build/hash";
+import { SourceReader } from "../../../../../components/applications/stack/build/sources";
 import type { Build } from "../../../../../components/applications/stack/compose/translate/builds";
 import { type Contents, inFolder } from "../../../helpers/compose/folder";
 
@@ -23,18 +24,21 @@ const BUILD = {
 function hash(
   files: Contents = {},
   build: Partial<Build> = {},
-  redeploy = "",
+  salt = "",
   touch?: (file: string) => void,
 ): string {
   return inFolder({ ...FILES, ...files }, context => {
     touch?.(`${context}/src/a`);
-    return new Hasher(redeploy).of({ ...BUILD, context, ...build });
+    const settings = { ...BUILD, context, ...build };
+    const project = { folder: `${context}/deploy`, name: "shop", stack: "prod" };
+    return tagOf(settings, new SourceReader([], [], project).wholeContextOf(settings).hash, salt);
   });
 }
 
 test.each<[string, Parameters<typeof hash>]>([
   ["ignored files", [{ "node_modules/a/b": "b", "src/a.log": "a", "docs/a/other": "a" }]],
-  ["the files of Git and Pulumi", [{ ".git/HEAD": "a", "Pulumi.dev.yaml": "a", "infra/Pulumi.yaml": "a" }]],
+  ["Git's folders", [{ ".git/HEAD": "a", "src/.git": "gitdir: ../.git/modules/src" }]],
+  ["the project's state in a local backend", [{ ".pulumi/stacks/shop/prod.json": "a" }]],
   ["the order of arguments", [{}, { args: { B: "b", A: "a" } }]],
   ["a secret", [{}, { secrets: { a: { value: "a" } } }]],
   ["a file's time", [{}, {}, "", file => utimesSync(file, 0, 0)]],
@@ -45,6 +49,9 @@ test.each<[string, Parameters<typeof hash>]>([
 
 test.each<[string, Parameters<typeof hash>]>([
   ["a file", [{ "src/a": "b" }]],
+  ["a template that is named like Pulumi's files", [{ "src/Pulumi.yaml": "a" }]],
+  ["the state of another project", [{ "src/.pulumi/stacks/other/prod.json": "a" }]],
+  ["a folder that is only named like Git's", [{ "src/.git/sample": "a" }]],
   ["a new empty file", [{ "src/constructor": "" }]],
   ["an exception in an ignored folder", [{ "docs/a/keep": "a" }]],
   ["a name that differs only in capitals from an ignored one", [{ "Docs/a": "a" }]],
@@ -61,6 +68,16 @@ test.each<[string, Parameters<typeof hash>]>([
   ["a link", [{}, {}, "", file => symlinkSync("a", `${file}.link`)]],
 ])("the hash of a build changes with %s", (_, args) => {
   expect(hash(...args)).not.toBe(hash());
+});
+
+test("the hash of a build does not change with the project's own files", () => {
+  const of = (text: string) =>
+    hash({
+      "deploy/Pulumi.yaml": `stackConfigDir: ../src\n# ${text}`,
+      "src/Pulumi.prod.yaml": text,
+      "deploy/.pulumi/meta.yaml": text,
+    });
+  expect(of("a")).toBe(of("b"));
 });
 
 test.each([
@@ -107,12 +124,11 @@ test.each(["!", "a[b", "[z-a]"])("the pattern %s is refused with its line", patt
 
 test("the hash of a build's sources leaves out the compose files and the commit's hash", () => {
   const source = (files: Contents, commit = "abcdef012345") =>
-    inFolder({ ...FILES, ...files }, context =>
-      new Hasher("", [`${context}/compose.yaml`]).sourceOf(
-        { ...BUILD, context, args: { V: commit.slice(0, 7) } },
-        commit,
-      ),
-    );
+    inFolder({ ...FILES, ...files }, context => {
+      const build = { ...BUILD, context, args: { V: commit.slice(0, 7) } };
+      const { codeHash } = new SourceReader([], [`${context}/compose.yaml`]).wholeContextOf(build);
+      return codeHashOf(build, codeHash, commit);
+    });
   expect(source({ "compose.yaml": "scaled" }, "0123456789ab")).toBe(source({}));
   expect(source({ "src/a": "fixed" })).not.toBe(source({}));
 });

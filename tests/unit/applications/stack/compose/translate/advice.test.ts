@@ -1,7 +1,7 @@
 /** The preview's advice about source mounts, variables and env files. */
 import * as path from "node:path";
 
-import { checkBuilds } from "../../../../../../components/applications/stack/build/images";
+import { checkBuilds } from "../../../../../../components/applications/stack/build/checks";
 import { readCompose } from "../../../../../../components/applications/stack/compose/compose";
 import { describeFolders, foldersForManager } from "../../../../../../components/applications/stack/folders";
 import { type Contents, inFolder, read, web } from "../../../../helpers/compose/folder";
@@ -115,7 +115,7 @@ test("the warning about an image names each real env file, and neither samples n
       profiles: [],
       builds: true,
     });
-    checkBuilds(stack, stack.builds, "", warning => warnings.push(warning));
+    checkBuilds(stack, stack.builds, warning => warnings.push(warning));
   });
   expect(warnings.join()).toMatch(/`env_file`.*:\n {4}.env.production\n {4}api\/db.env$/);
 });

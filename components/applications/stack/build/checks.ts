@@ -1,0 +1,62 @@
+/** Checks a stack's builds without Docker. */
+import type { ValidationError } from "../../../common/errors";
+import type { Compose } from "../compose/compose";
+import type { Build } from "../compose/translate/builds";
+import type { Hazard } from "../hazard";
+import { ignoreFileOf } from "./context";
+import { InvalidPattern } from "./dockerignore";
+import { tagOf } from "./hash";
+import { copiedSecretHazards, copiedSecretsOf } from "./known-secrets";
+import { privateFileWarnings, secretLeakErrors } from "./leaks";
+import type { Project } from "./owners";
+import { platformWarnings } from "./platform";
+import { SourceReader } from "./sources";
+
+/**
+ * Reads each build's files. Returns the validation errors, the secrets that would be copied into images, and the reader
+ * that knows the files. Warns about other private files and mismatched platforms.
+ * @param real - The stack with its secret values.
+ * @param masked - The same builds with each secret variable replaced by a placeholder.
+ */
+export function checkBuilds(
+  real: Compose,
+  masked: Compose["builds"],
+  warn: (text: string) => void,
+  project?: Project,
+): { errors: ValidationError[]; hazards: Hazard[]; reader: SourceReader } {
+  const hazards: Hazard[] = [];
+  const errors: ValidationError[] = [];
+  const reader = new SourceReader(Object.values(real.builds), real.composeFiles, project);
+  for (const [name, build] of Object.entries(real.builds)) {
+    errors.push(...secretLeakErrors(name, build, masked[name], real));
+    try {
+      // This reads the Dockerfile and the sources.
+      tagOf(build, reader.sourcesOf(build).hash, "");
+      const entries = reader.entriesOf(build).filter(({ owner }) => !owner);
+      const copied = copiedSecretsOf(build, entries, real);
+      const sharing = Object.keys(real.builds).filter(other => real.builds[other]?.context === build.context);
+      hazards.push(...copied.flatMap(secret => copiedSecretHazards(secret, build, sharing, real)));
+
+      const others = entries.filter(entry => !copied.some(secret => secret.name === entry.name));
+      for (const warning of [
+        ...privateFileWarnings(name, build, others, real),
+        ...platformWarnings(name, build),
+      ])
+        warn(warning);
+    } catch (error) {
+      errors.push(unreadableError(name, build, error));
+    }
+  }
+  return { errors, hazards, reader };
+}
+
+/** Returns the validation error for an error in reading a build's files. Rethrows any other kind of error. */
+export function unreadableError(service: string, build: Build, error: unknown): ValidationError {
+  const path = `services.${service}.build`;
+  if (error instanceof InvalidPattern) return { path, reason: `${ignoreFileOf(build)}, ${error.message}` };
+
+  const { code, path: file } = error as NodeJS.ErrnoException;
+  if (!code) throw error;
+  const problem = code === "ENOENT" ? "does not exist" : `cannot be read (${code}); add it to .dockerignore`;
+  return { path, reason: `${file} ${problem}` };
+}
