@@ -26,6 +26,8 @@ class Release(TypedDict, total=False):
     lifecycle: str
     has_restart_policy: bool
     container_name: str
+    # Present only if it names ARM.
+    platform: str
 
 
 class Origin(TypedDict):

@@ -44,7 +44,7 @@ def conflicts(
         reasons = [
             *invalid_setting_errors(request, draft),
             *unsupported_setting_errors(swarm, draft.spec),
-            *(() if draft.key in blocked else no_suitable_node_errors(swarm, draft.spec)),
+            *(() if draft.key in blocked else no_suitable_node_errors(request, swarm, draft)),
             *replica_limit_errors(swarm, draft),
             *name_and_mode_errors(swarm, draft),
         ]
@@ -113,17 +113,15 @@ def old_docker_errors(nodes: Sequence[Node], major: int, feature: str) -> Iterat
         yield f"{feature} needs Docker {major}, and a node has {oldest}; raise the cluster's dockerVersion"
 
 
-def no_suitable_node_errors(swarm: Swarm, spec: ServiceSpec) -> Iterator[str]:
+def no_suitable_node_errors(request: Request, swarm: Swarm, draft: Draft) -> Iterator[str]:
     """Yields an error if no node meets a service's constraints, or is large enough for its reservations."""
+    spec = draft.spec
     if spec.replicas == 0:
         return
 
     fitting = swarm.fitting(spec.user_constraints)
     if not fitting:
-        yield (
-            f".deploy.placement.constraints: no node has {' and '.join(spec.user_constraints)}; change the"
-            " constraints, or the labels of a pool"
-        )
+        yield unmet_constraints_error(swarm, spec, request.release_of(draft.key).get("platform", ""))
 
     for resource, word in RESOURCES.items():
         largest = max((node.resources.get(resource, 0) for node in fitting), default=0)
@@ -133,6 +131,24 @@ def no_suitable_node_errors(swarm: Swarm, spec: ServiceSpec) -> Iterator[str]:
                 f": the service reserves more {word} than any of its nodes has (at most {amount}); lower the"
                 " reservation, or give a pool a larger `size`"
             )
+
+
+def unmet_constraints_error(swarm: Swarm, spec: ServiceSpec, platform: str) -> str:
+    """Describes why no node suits a service. The compose key `platform` has become one of the service's
+    constraints, so the error names that constraint only if it excludes a node."""
+    architectures = [text for text in spec.user_constraints if text.startswith("node.platform.arch")]
+    nodes = swarm.fitting(architectures)
+    if platform and not nodes:
+        return (
+            f".platform: no node runs {platform}; remove `platform`, so that the service gets an image for"
+            " linux/amd64, which droplets run"
+        )
+
+    harmless = architectures if len(nodes) == len(swarm.nodes) else []
+    unmet = " and ".join(text for text in spec.user_constraints if text not in harmless)
+    return (
+        f".deploy.placement.constraints: no node has {unmet}; change the constraints, or the labels of a pool"
+    )
 
 
 def replica_limit_errors(swarm: Swarm, draft: Draft) -> Iterator[str]:

@@ -25,13 +25,15 @@ export interface Release {
    * to use.
    */
   readonly container_name?: string;
+  /** The service's `platform` if it names ARM, which no droplet has. A refusal then names this key, not its constraint. */
+  readonly platform?: string;
 }
 
 /** Returns the deployment settings of each service, indexed by service name. */
 export function releaseOf(file: ComposeFile, awaited: Awaited): Record<string, Release> {
   const services = file.services ?? {};
   return mapValues(services, (service, name) => {
-    const { depends_on, links = [], deploy, pull_policy, restart } = service;
+    const { depends_on, links = [], deploy, platform, pull_policy, restart } = service;
     const linked: typeof depends_on = Object.fromEntries(links.map(link => [link.replace(/:.*/, ""), {}]));
     const dependencies = Object.entries({ ...linked, ...depends_on })
       .filter(([dependency]) => getOwnProperty(services, dependency))
@@ -50,6 +52,7 @@ export function releaseOf(file: ComposeFile, awaited: Awaited): Record<string, R
       lifecycle: lifecycleOf(name, service, awaited),
       has_restart_policy: hasRestartPolicy(service),
       container_name: service.container_name,
+      platform: platform?.startsWith("linux/arm") ? platform : undefined,
     };
   });
 }
