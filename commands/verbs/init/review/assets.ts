@@ -1,7 +1,9 @@
 /** Proposes the label `assets` for a folder into which a Dockerfile builds scripts and styles. */
 import * as path from "node:path";
 
+import type { Stage } from "../../../../components/applications/stack/build/dockerfile";
 import { isFile } from "../../../../components/applications/stack/compose/load/files";
+import type { Build } from "../../../../components/applications/stack/compose/translate/builds";
 import { isInside } from "../../../../components/applications/stack/compose/translate/folders";
 import { valuesOfLabel } from "../../../../components/applications/stack/compose/translate/labels";
 import type { Draft } from "../draft/draft";
@@ -16,33 +18,36 @@ export const ASSETS_LABEL = "digitalocean-swarm.assets";
 interface Bundler {
   /** Matches the `RUN` instruction that builds the assets. */
   readonly command: RegExp;
-  /** The assets' folder, relative to the build context. */
+  /** The assets' folder, relative to the project's folder. */
   readonly folder: string;
-  readonly isUsedIn: (context: string) => boolean;
+  readonly isUsedIn: (project: string) => boolean;
 }
 
 /** Returns whether a project has a tool's configuration file, and that file does not match `ownFolder`. */
-function usesDefaultFolder(context: string, name: string, ownFolder: RegExp): boolean {
-  const file = ["js", "mjs", "ts", "mts"].map(suffix => path.join(context, `${name}.${suffix}`)).find(isFile);
+function usesDefaultFolder(project: string, name: string, ownFolder: RegExp): boolean {
+  const file = ["js", "mjs", "ts", "mts"].map(suffix => path.join(project, `${name}.${suffix}`)).find(isFile);
   return file !== undefined && !ownFolder.test(textOf(file));
 }
 
-const NODE_BUILD = /\b(npm|yarn|pnpm|bun|next|vite)( run)? build\b/;
+/** In a workspace, an option may come first, as in `pnpm --filter web build` or `yarn workspace web build`. */
+const NODE_BUILD = /\b(npm|yarn|pnpm|bun|next|vite|turbo)( run| (workspace|-\S+)( [^\s-]\S*)?)* build\b/;
+/** `turbo prune --docker` copies the workspace into this folder: https://turborepo.com/docs/reference/prune */
+const PRUNED_WORKSPACE = "out/full";
 
 const BUNDLERS: readonly Bundler[] = [
   { command: /\bassets:precompile\b/, folder: "public/assets", isUsedIn: () => true },
   {
     command: NODE_BUILD,
     folder: ".next/static",
-    isUsedIn: context => usesDefaultFolder(context, "next.config", /distDir/),
+    isUsedIn: project => usesDefaultFolder(project, "next.config", /distDir/),
   },
   {
     command: NODE_BUILD,
     folder: "dist/assets",
     // Without index.html, Vite builds for a framework that has its own folders.
-    isUsedIn: context =>
-      isFile(path.join(context, "index.html")) &&
-      usesDefaultFolder(context, "vite.config", /outDir|assetsDir/),
+    isUsedIn: project =>
+      isFile(path.join(project, "index.html")) &&
+      usesDefaultFolder(project, "vite.config", /outDir|assetsDir/),
   },
 ];
 
@@ -104,14 +109,43 @@ const mountTargetsOf = ({ declared: { volumes = [], configs = [], secrets = [] }
 function builtFolderOf({ build, stage }: ServiceView): string | undefined {
   if (!build || !stage) return undefined;
 
-  const bundler = BUNDLERS.find(
-    ({ command, isUsedIn }) =>
-      stage.runs.some(({ words }) => command.test(words.join(" "))) && isUsedIn(build.context),
+  const bundlers = BUNDLERS.filter(({ command }) =>
+    stage.runs.some(({ words }) => command.test(words.join(" "))),
   );
-  if (!bundler) return undefined;
+  const pruned = path.join(build.context, PRUNED_WORKSPACE);
+  const copies = stage.copies.map(({ from, to }) => ({
+    from: isInside(from, pruned) ? path.join(build.context, path.relative(pruned, from)) : from,
+    to,
+  }));
 
-  // The build writes the folder among the project's files, so it moves with those files between stages.
-  const local = path.join(build.context, bundler.folder);
-  const copy = stage.copies.findLast(({ from }) => isInside(local, from));
-  return copy && path.join(copy.to, path.relative(copy.from, local));
+  const folders = bundlers.flatMap(({ folder, isUsedIn }) =>
+    projectsOf(build, { ...stage, copies }, folder)
+      .filter(isUsedIn)
+      .flatMap(project => {
+        // The build writes the folder among the project's files, so it moves with those files between stages.
+        const local = path.join(project, folder);
+        const copy = copies.findLast(({ from }) => isInside(local, from));
+        return copy ? path.join(copy.to, path.relative(copy.from, local)) : [];
+      }),
+  );
+  return folders[0];
+}
+
+/**
+ * Returns the local folders that may have the project which an image serves, the most likely first. An image may contain
+ * a whole workspace, so it is not enough that a front end is among its files.
+ * @param assets - The folder of the assets, relative to a project.
+ */
+function projectsOf({ context, dockerfile }: Build, { copies, workdir }: Stage, assets: string): string[] {
+  const withCopiedOutput = copies.flatMap(({ from }) =>
+    [assets, path.dirname(assets)]
+      .map(output => path.normalize(`/${output}`))
+      .filter(output => from.endsWith(output))
+      .map(output => from.slice(0, -output.length)),
+  );
+  const inWorkdir = copies
+    .filter(({ to }) => isInside(workdir, to))
+    .map(({ from, to }) => path.join(from, path.relative(to, workdir)));
+  const withDockerfile = "path" in dockerfile ? [path.dirname(path.resolve(context, dockerfile.path))] : [];
+  return [...withCopiedOutput, ...inWorkdir, context, ...withDockerfile];
 }

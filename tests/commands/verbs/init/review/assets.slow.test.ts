@@ -18,8 +18,8 @@ CMD ["node", "server.js"]`;
 const VITE = { Dockerfile: `${NODE_BUILD}FROM nginx\nCOPY --from=build /app/dist /html`, "index.html": "" };
 
 /** Returns the folder that `init` proposes for each service that gets the label. */
-async function proposals(files: Contents, compose = built()): Promise<Record<string, string>> {
-  const { services } = await interview({ ...files, "compose.yaml": compose }, {}, { yes: true });
+async function proposals(files: Contents, compose = built(), flags = {}): Promise<Record<string, string>> {
+  const { services } = await interview({ ...files, "compose.yaml": compose }, {}, { yes: true, ...flags });
   return Object.fromEntries(
     Object.entries(services).flatMap(([name, { deploy = {} }]) => {
       const folder = (deploy as { labels?: Record<string, string> }).labels?.["digitalocean-swarm.assets"];
@@ -58,6 +58,48 @@ test.each<[string, Contents, string]>([
 ])("no label is proposed if %s", async (_, files, keys) =>
   expect(await proposals(files, built(keys))).toEqual({}),
 );
+
+describe("in a workspace", () => {
+  const VITE_APP = { "apps/web/index.html": "", "apps/web/vite.config.js": "export default {}" };
+  const NEXT_APP = { "apps/web/next.config.js": "export default {}" };
+  const stage = (command: string, copy = ". .") =>
+    `FROM node AS build\nWORKDIR /app\nCOPY ${copy}\nRUN ${command}\n`;
+  const NGINX = "FROM nginx\nCOPY --from=build /app/apps/web/dist /html";
+  const STANDALONE = `FROM node\nWORKDIR /srv
+COPY --from=build /app/apps/web/.next/standalone ./
+COPY --from=build /app/apps/web/.next/static ./apps/web/.next/static`;
+
+  test.each<[string, string, string, Contents]>([
+    [
+      "/html/assets",
+      "apps/web/Dockerfile",
+      stage("npm run build --workspace web", "apps/web apps/web") + NGINX,
+      VITE_APP,
+    ],
+    ["/html/assets", "images/web.Dockerfile", stage("pnpm --filter web build") + NGINX, VITE_APP],
+    ["/html/assets", "Dockerfile", stage("yarn workspace web build") + NGINX, VITE_APP],
+    ["/app/apps/web/.next/static", "apps/web/Dockerfile", stage("npm -w web run build"), NEXT_APP],
+    ["/app/.next/static", "Dockerfile", stage("npm run build", "apps/web ."), NEXT_APP],
+    [
+      "/srv/apps/web/.next/static",
+      "apps/web/Dockerfile",
+      `FROM node AS pruned\nWORKDIR /app\nCOPY . .\nRUN turbo prune web --docker
+${stage("yarn turbo run build", "--from=pruned /app/out/full/ .")}${STANDALONE}`,
+      NEXT_APP,
+    ],
+  ])("only the front end gets the label for %s, with %s", async (folder, dockerfile, text, files) => {
+    // The API's image has the built front end too, but does not serve it.
+    const backend = (name: string) => `${stage("npm run build")}CMD ["node", "apps/${name}/server.js"]`;
+    const compose = `services:
+  web: { build: { context: ., dockerfile: ${dockerfile} }, ports: ["8080:80"] }
+  api: { build: { context: ., dockerfile: apps/api/Dockerfile }, ports: ["3000:3000"] }
+  worker: { build: { context: ., dockerfile: apps/worker/Dockerfile } }
+`;
+    const backends = { "apps/api/Dockerfile": backend("api"), "apps/worker/Dockerfile": backend("worker") };
+    const project = { ...files, ...backends, [dockerfile]: text };
+    expect(await proposals(project, compose, { service: "web:80" })).toEqual({ web: folder });
+  });
+});
 
 test("no label is proposed if a config is mounted in the folder", async () => {
   const site = built("configs: [{ source: env, target: /rails/public/assets/env.js }]");
