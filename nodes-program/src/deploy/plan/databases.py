@@ -2,6 +2,7 @@
 an older version may be unable to read the upgraded files."""
 
 from collections.abc import Iterable
+from dataclasses import replace
 
 from deploy.plan.operations import Role, ServicePlan
 from model.service import Lifecycle
@@ -38,6 +39,39 @@ def is_application_in_release(spec: ServiceSpec, service: ServiceRecord) -> bool
     # They counted no global service's files as data.
     had_data = bool(spec.data) and not spec.mode.is_global
     return Role[service.role] is Role.APPLICATION and (had_data or spec.is_routed)
+
+
+def with_corrected_roles(old: ReleaseRecord, live: ReleaseRecord) -> ReleaseRecord:
+    """Returns an earlier release, in which the applications that were taken for databases are applications.
+
+    LEGACY: versions up to 0.13.0 did not look past a migration to the database behind it. The role in the
+    live release replaces such a guess, unless the service's place in the stack has changed since."""
+
+    def was_mistaken(name: str, before: ServiceRecord) -> bool:
+        now = live.services.get(name)
+        if not (now and now.is_application and now.is_built and before.is_built):
+            return False
+
+        # A record has no entry for a one-off.
+        servers = {other for other in before.needs if other in old.services}
+        one_offs = set(before.needs) - servers
+        has_same_place = set(before.needs) <= set(now.needs) and clients_in(old, name) <= clients_in(
+            live, name
+        )
+        return bool(servers and one_offs) and has_same_place
+
+    corrected = {
+        name: replace(service, role=live.services[name].role, is_application=True)
+        for name, service in old.services.items()
+        if was_mistaken(name, service)
+    }
+    return replace(old, services={**old.services, **corrected})
+
+
+def clients_in(record: ReleaseRecord, name: str) -> set[str]:
+    return {
+        client for client, service in record.services.items() if name in (*service.needs, *service.behind)
+    }
 
 
 def may_be_initializing(service: ServicePlan) -> bool:

@@ -8,7 +8,7 @@ from model.service import Lifecycle
 from model.spec import ServiceSpec
 from model.swarm import Swarm
 from model.traefik import routed_ports, urls_of
-from shared.service_labels import INGRESS_LABEL, NO_SHELL_LABEL
+from shared.service_labels import INGRESS_LABEL, NO_SHELL_LABEL, ROLE_LABEL
 
 START_FIRST = {"Parallelism": 1, "Order": "start-first"}
 IF_REBUILT = "if the rebuilt image differs, "
@@ -158,6 +158,21 @@ def services_named_by_open_ports(request: Request, plan: Plan, swarm: Swarm) -> 
     }
 
 
+def role_advice(service: ServicePlan) -> Iterator[str]:
+    """Yields the edits that end the outage of a service that is only guessed to be a database. A pulled image
+    without a route or a dependency gets no such advice, because that describes the usual database."""
+    spec = service.spec
+    if spec.declared_role or not (service.is_built or spec.is_routed or service.needs):
+        return
+
+    check = "" if spec.waits_until_ready else ", a `healthcheck`,"
+    yield (
+        "If the service is your application, and two tasks can share its files, as they can share uploads,"
+        f" give the service the label `{ROLE_LABEL}: application` in `deploy.labels`{check} and"
+        " `deploy.update_config.order: start-first`"
+    )
+
+
 def outage_of(
     request: Request, service: ServicePlan, front: ServicePlan, swarm: Swarm, has_files: bool = False
 ) -> str:
@@ -183,7 +198,7 @@ def outage_of(
     accept = "To accept the interruption, set `deploy.update_config.order: stop-first`"
     if service.role is Role.DATABASE:
         cause = "the service may be a database, whose old task must stop first"
-        return "" if is_new else f"{outage}, because {cause}. {accept}"
+        return "" if is_new else ". ".join([f"{outage}, because {cause}", *role_advice(service), accept])
     if has_files:
         # A second task would start without the files. A health check would make that order the default.
         return f"{outage}. The service has files that a new task does not get, so give those files a volume"

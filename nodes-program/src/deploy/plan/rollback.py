@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from typing import Optional
 
 from deploy.model.facts import Facts
-from deploy.plan.databases import databases_sharing_image, may_be_database_in_release
+from deploy.plan.databases import databases_sharing_image, may_be_database_in_release, with_corrected_roles
 from deploy.plan.describe import one_off_versions, running_version
 from deploy.plan.hold import has_other_ports, with_hold
 from deploy.plan.operations import Kind, Plan, PlanWarning
@@ -123,7 +123,7 @@ class RollbackPlanner:
         self.number = number
 
         self.live = history[-1]
-        self.target = find_release(history, number)
+        self.target = with_corrected_roles(find_release(history, number), self.live)
         self.is_last_deployed = self.target.summary.original == self.live.summary.last_deployed
         self.running = swarm.services_of(stack)
         self.migrations = sorted(

@@ -18,6 +18,10 @@ from shared.service_labels import IMAGE_LABEL
 
 # Finds host names: in a URL, before a port, or as the value of a variable such as DB_HOST.
 HOST = re.compile(r"(?://|@)([\w.-]+)|(?<![\w./-])([\w.-]+):\d|^\w*(?:HOST|HOSTNAME|SERVER|ADDR)=([\w.-]+)$")
+# Finds the host in the URL of a database that has migrations, as in `postgresql+psycopg://shop@db/shop`.
+DATABASE_HOST = re.compile(
+    r"\b(?:postg\w+|mysql2?|mariadb|mssql|sqlserver|mongodb)(?:\+\w+)?://(?:\S*@)?([\w.-]+)"
+)
 
 
 class Sites:
@@ -36,19 +40,24 @@ class Sites:
 
     def referenced_services(self, draft: Draft) -> set[str]:
         """Returns the services that a service names in its command, environment or configs."""
-        template = draft.spec.template
-        texts = list(template.command)
-        # An environment that names the service itself is an env file that it shares with its clients.
-        if draft.spec.is_routed or draft.name not in self.services_named_in(template.environment):
-            texts += template.environment
+        texts = self.settings_of(draft)
         if draft.spec.takes_requests:
             for entry in self.request.compose["services"][draft.key].get("configs", []):
                 data = self.request.contents["configs"].get(entry["source"], "")
                 texts.append(base64.b64decode(data).decode("latin-1"))
         return self.services_named_in(texts)
 
-    def services_named_in(self, texts: Iterable[str]) -> set[str]:
-        hosts = ("".join(groups) for text in texts for groups in HOST.findall(text))
+    def settings_of(self, draft: Draft) -> list[str]:
+        """Returns the words of a service's command, and the variables that are meant for the service."""
+        template = draft.spec.template
+        texts = list(template.command)
+        # An environment that names the service itself is an env file that it shares with its clients.
+        if draft.spec.is_routed or draft.name not in self.services_named_in(template.environment):
+            texts += template.environment
+        return texts
+
+    def services_named_in(self, texts: Iterable[str], pattern: re.Pattern[str] = HOST) -> set[str]:
+        hosts = ("".join(match.groups("")) for text in texts for match in pattern.finditer(text))
         return {self.service_by_host[host] for host in hosts if host in self.service_by_host}
 
     def behind(self, draft: Draft) -> frozenset[str]:
@@ -109,15 +118,46 @@ class Sites:
         database."""
         # The environment of a database may name other services too, for its backups or in a shared env file.
         names = self.needs[draft.name] if self.clients_of(draft) else self.dependencies[draft.name]
-        others = (self.drafts[name] for name in names)
-        # A replica of a database has the same folders as its primary.
-        return any(
-            other.lifecycle is not Lifecycle.ONE_OFF and not folders_of(other.spec) & folders_of(draft.spec)
-            for other in others
+        others = [self.drafts[name] for name in names]
+        return any(is_other_server(other, draft) for other in others) or any(
+            self.is_migration_of(other, draft) for other in others if other.lifecycle is Lifecycle.ONE_OFF
         )
+
+    def is_migration_of(self, one_off: Draft, draft: Draft) -> bool:
+        """Returns whether a one-off, for which a service waits, migrates that service's database.
+
+        The dependencies alone do not show that. A database may also wait for a one-off that needs a server,
+        for example to create a bucket for its backups, or to restore its files from that bucket."""
+        servers = {server.name for server in self.servers_before(one_off) if is_other_server(server, draft)}
+        if servers & self.services_named_in(self.settings_of(draft), DATABASE_HOST):
+            return True
+
+        prepares_files = bool(one_off.spec.mounted_anywhere & draft.spec.mounted_anywhere)
+        is_migrated = any(client.lifecycle is Lifecycle.ONE_OFF for client in self.clients_of(draft))
+        return bool(servers) and self.has_same_code(one_off, draft) and not (prepares_files or is_migrated)
+
+    def servers_before(self, one_off: Draft) -> list[Draft]:
+        """Returns the long-running services for which a one-off waits, directly or through other one-offs."""
+        graph = {
+            name: self.needs[name] if draft.lifecycle is Lifecycle.ONE_OFF else {}
+            for name, draft in self.drafts.items()
+        }
+        reached = (self.drafts[name] for name in post_order(graph, one_off.name, set()))
+        return [draft for draft in reached if draft.lifecycle is not Lifecycle.ONE_OFF]
+
+    def has_same_code(self, first: Draft, second: Draft) -> bool:
+        """Returns whether two services have the same image, or images built from the same sources."""
+        images = (draft.spec.label(IMAGE_LABEL) for draft in (first, second))
+        return len({self.request.sources.get(image) or image for image in images}) == 1
 
     def is_built(self, draft: Draft) -> bool:
         return draft.spec.label(IMAGE_LABEL) in self.request.built
+
+
+def is_other_server(other: Draft, draft: Draft) -> bool:
+    """Returns whether `other` keeps running, and is another kind of server than `draft`. A replica of a
+    database has the same folders as its primary."""
+    return other.lifecycle is not Lifecycle.ONE_OFF and not folders_of(other.spec) & folders_of(draft.spec)
 
 
 def folders_of(spec: ServiceSpec) -> set[str]:
