@@ -107,3 +107,26 @@ test("its end does not downgrade a database that a failed release has upgraded",
   await shop.rollBack({ to: 2 });
   expect(shop.images).toEqual({ web: "built/app:2", db: "db:3" });
 });
+
+test("the history names the commit of each image that is shipped during it", async () => {
+  const shop = new Shop();
+  const release = (digit: string, page: number, api: number, more: object = {}) => {
+    const origin = { commit: digit.repeat(40), subject: digit, dirty: false, who: "" };
+    const services = { ...web(page), api: { image: `built/api:${api}`, restart: "always", ...more } };
+    return shop.release(services, { origin });
+  };
+  const subject = async () => (await shop.live())?.subject;
+  await release("a", 1, 1);
+  await release("b", 2, 1);
+  await shop.rollBack();
+
+  expect(await release("c", 2, 1, { deploy: { replicas: 2 } })).toMatch(KEEPS);
+  expect(await subject()).toBe("a");
+  expect(await release("d", 2, 2)).toMatch(KEEPS);
+  expect([shop.images, await subject()]).toEqual([{ web: "built/app:1", api: "built/api:2" }, "d"]);
+
+  await shop.rollBack();
+  expect([shop.images.api, await subject()]).toEqual(["built/api:1", "a"]);
+  await shop.rollBack({ to: 2 });
+  expect([shop.images, await subject()]).toEqual([{ web: "built/app:2", api: "built/api:2" }, "d"]);
+});

@@ -255,9 +255,31 @@ def with_hold(record: ReleaseRecord, hold: Hold) -> ReleaseRecord:
     return replace(record, summary=replace(record.summary, held=sorted(held)), hold=hold)
 
 
+def ships_code(record: ReleaseRecord, live: ReleaseRecord, kept: KeptHold) -> bool:
+    """Returns whether a deployment during a hold has brought an image that the release `live` lacked, or has
+    run a one-off with new code."""
+
+    def origin_of(version: Version) -> str:
+        """A rebuild, or a new digest for the same tag, comes from no commit."""
+        return version.source.partition("+")[0] or version.image.partition("@")[0]
+
+    earlier = live.versions.values()
+    has_new_image = any(
+        not any(has_same_code(version, old) or origin_of(version) == origin_of(old) for old in earlier)
+        for version in record.versions.values()
+    )
+    has_new_code = not {*live.step_codes, *live.hold.step_codes}.issuperset(record.step_codes)
+    has_run_one_off = any(
+        version != live.steps.get(one_off)
+        for one_off, version in record.steps.items()
+        if one_off not in kept.steps
+    )
+    return has_new_image or (has_new_code and has_run_one_off)
+
+
 def with_kept_hold(record: ReleaseRecord, live: ReleaseRecord, kept: KeptHold, swarm: Swarm) -> ReleaseRecord:
     """Returns the release record for a deployment during which an earlier rollback stayed in effect. The
-    record still lists the rolled-back versions, and names the old commit if an old image still runs.
+    record still lists the rolled-back versions, and names the old commit while only old images run.
 
     record: the new release.
     live: the release before it.
@@ -284,7 +306,7 @@ def with_kept_hold(record: ReleaseRecord, live: ReleaseRecord, kept: KeptHold, s
 
     has_old_code = any(IMAGE in service.parts for service in kept.services.values())
     summary = replace(
-        live.summary if has_old_code else record.summary,
+        live.summary if has_old_code and not ships_code(record, live, kept) else record.summary,
         restores=live.summary.restores,
         deployed=live.summary.deployed,
         keeps=True,

@@ -1,6 +1,6 @@
 """Finds the release that `rollback` returns to in a stack's history."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from deploy.model.facts import Facts
@@ -61,10 +61,16 @@ def find_release(history: History, number: int) -> ReleaseRecord:
         one_offs = {
             one_off: version for one_off, version in live.steps.items() if one_off not in live.hold.steps
         }
-        return replace(original, services=services, steps={**original.steps, **one_offs})
+        restored = replace(original, services=services, steps={**original.steps, **one_offs})
+        shipped = [other for other in history if other.summary.number > number and has_later_code(other, records)]
+        if not shipped:
+            return restored
+        # That code runs too, and its commit also has the versions that were rolled back.
+        later = shipped[-1].summary
+        summary = replace(original.summary, commit=later.commit, subject=later.subject, dirty=later.dirty)
+        return replace(restored, summary=summary)
 
-    if record.summary.keeps and record.summary.commit != original.summary.commit:
-        # It has new code, beside settings that were rolled back.
+    if has_later_code(record, records):
         return replace(record, summary=replace(record.summary, restores=None))
 
     # The services that have stayed new in a partial rollback, and the services that share their new images.
@@ -81,6 +87,13 @@ def find_release(history: History, number: int) -> ReleaseRecord:
         )
     }
     return replace(record, summary=original.summary, services={**record.services, **missed})
+
+
+def has_later_code(record: ReleaseRecord, records: Mapping[int, ReleaseRecord]) -> bool:
+    """Returns whether a deployment has made this release during a hold, with the code of a later commit than
+    the restored one."""
+    original = records.get(record.summary.original, record)
+    return record.summary.keeps and record.summary.commit != original.summary.commit
 
 
 def may_have_moved_files_since(history: History, target: ReleaseRecord, name: str, now: Version) -> bool:
