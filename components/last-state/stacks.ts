@@ -81,6 +81,8 @@ export interface SavedMounts {
 export interface SavedImages {
   /** Whether a base image has ever made a build's whole context its sources. */
   readonly hasUnknownBase: boolean;
+  /** The base images that had no `ONBUILD` instruction when they were last inspected. */
+  readonly plainBases: readonly string[];
   /** LEGACY: the tags that version 0.13.0 gave the sources at the time of the upgrade, by their present tags. */
   readonly formerTags: Readonly<Record<string, string>>;
   /** LEGACY: the same for the hashes that a hold compares. */

@@ -91,7 +91,7 @@ function plannedSnapshot({ real }: Plan, { settings }: Request): pulumi.Output<S
       hazards: hazardRecord.hazards,
       earlier_hazards: hazardRecord.earlier_hazards,
       env_sources: envSources,
-      build_salt: real.apply(({ buildSalt }) => buildSalt),
+      build_salt: real.buildSalt,
     })
     .apply(json => snapshotOf(JSON.parse(json) as Deployment));
 }

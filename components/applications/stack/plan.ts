@@ -36,8 +36,9 @@ import { secretNames, unusedVariableWarnings, variablesAsText } from "./variable
 interface RealStack extends Compose {
   /** The hash of the sources of each image that is built for the stack. */
   readonly imageSources: Record<string, string>;
-  /** See `Rebuild.salt`. Absent if the stack builds no images. */
-  readonly buildSalt?: string;
+  /** See `Rebuild.salt`. */
+  readonly buildSalt: string;
+  /** Absent if the stack builds no images. */
   readonly savedImages?: SavedImages;
   readonly origin: Origin;
   readonly hazardRecord: HazardRecord;
@@ -131,13 +132,14 @@ export function planOf(context: StackContext): Plan {
     const envSources = merged ? envSourcesOf(merged) : [];
     const passwords = real.passwords.map(([, value]) => value);
     const origin = originOf(folderOf(given.files));
+    const rebuild = rebuildOf(redeploy, last);
     const building = repository !== undefined && {
       errorPrefix,
       repository,
       stack: name,
       cluster,
       settingPrefix,
-      rebuild: rebuildOf(redeploy, last),
+      rebuild,
       history: last,
       commit: origin.commit,
       secrets: [
@@ -187,8 +189,10 @@ export function planOf(context: StackContext): Plan {
       value => !secrets.includes(value),
     );
     const sampleKeys = warningsOf(keys);
-    const built = named &&
-      named.images.size > 0 && { buildSalt: building.rebuild.salt, savedImages: named.saved };
+    const built = {
+      buildSalt: rebuild.salt,
+      savedImages: named && named.images.size > 0 ? named.saved : undefined,
+    };
     return {
       real: { ...real, ...built, hidden, plain, imageSources, origin, hazardRecord, sampleKeys, envSources },
       redacted,

@@ -90,7 +90,7 @@ function detailsOf(context: StackContext, { real, redacted }: Plan): object {
     plain,
     built: imageSources.apply(Object.keys),
     sources: imageSources,
-    build_salt: real.apply(({ buildSalt }) => buildSalt),
+    build_salt: real.buildSalt,
     // Not a trigger either: a commit that changes no input deploys nothing.
     origin,
     hazards: hazardRecord.hazards,

@@ -118,6 +118,15 @@ export async function usesLocalImages(): Promise<boolean> {
   return /^Driver: +docker$/m.test((await docker(["buildx", "inspect"], INSPECT_SECONDS)).output);
 }
 
+/**
+ * Updates the engine's copy of a base image, if there is one. `--pull` leaves that copy as it is, and later builds would
+ * start from it. The build itself reports an image that cannot be pulled.
+ */
+export async function updateLocalCopy(image: string): Promise<void> {
+  const hasCopy = (await docker(["image", "inspect", "--", image], INSPECT_SECONDS)).succeeded;
+  if (hasCopy) await docker(["pull", "--quiet", "--", image], BUILD_SECONDS);
+}
+
 /** Returns whether the engine's copy of an image has `ONBUILD` instructions, or `undefined` if there is no copy. */
 export const hasLocalOnbuild = (image: string): Promise<boolean | undefined> =>
   hasOnbuild(["image", "inspect", "--format={{json .Config}}", "--", image]);

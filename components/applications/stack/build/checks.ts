@@ -1,16 +1,19 @@
 /** Checks a stack's builds without Docker. */
+import { relative } from "node:path";
+
 import type { ValidationError } from "../../../common/errors";
 import type { Compose } from "../compose/compose";
 import type { Build } from "../compose/translate/builds";
+import { isInside } from "../compose/translate/folders";
 import type { Hazard } from "../hazard";
-import { ignoreFileOf } from "./context";
-import { InvalidPattern } from "./dockerignore";
+import { ignoreFileOf, isIgnored } from "./context";
+import { InvalidPattern, lineFor } from "./dockerignore";
 import { tagOf } from "./hash";
 import { copiedSecretHazards, copiedSecretsOf } from "./known-secrets";
 import { privateFileWarnings, secretLeakErrors } from "./leaks";
 import type { Project } from "./owners";
 import { platformWarnings } from "./platform";
-import { SourceReader } from "./sources";
+import { type ImageSources, SourceReader } from "./sources";
 
 /**
  * Reads each build's files. Returns the validation errors, the secrets that would be copied into images, and the reader
@@ -37,6 +40,8 @@ export function checkBuilds(
       const sharing = Object.keys(real.builds).filter(other => real.builds[other]?.context === build.context);
       hazards.push(...copied.flatMap(secret => copiedSecretHazards(secret, build, sharing, real)));
 
+      hazards.push(...copiedCacheHazards(name, build, reader.sourcesOf(build)));
+
       const others = entries.filter(entry => !copied.some(secret => secret.name === entry.name));
       for (const warning of [
         ...privateFileWarnings(name, build, others, real),
@@ -48,6 +53,23 @@ export function checkBuilds(
     }
   }
   return { errors, hazards, reader };
+}
+
+/** Returns a hazard if a build writes a local cache among its own sources. */
+function copiedCacheHazards(service: string, build: Build, { isRead }: ImageSources): Hazard[] {
+  return build.options.flatMap(option => {
+    const folder = /^--cache-to=(?:.*,)?dest=([^,]+)/.exec(option)?.[1];
+    if (!folder || !isInside(folder, build.context)) return [];
+    const name = relative(build.context, folder);
+    if (!isRead(name) || isIgnored(build, folder)) return [];
+    return {
+      rule: "copied-cache",
+      service,
+      subject: name,
+      path: `services.${service}.build.cache_to`,
+      reason: `writes to ${name}, which the next build would copy into the image. Add the line \`${lineFor(name)}\` at the end of ${relative(".", ignoreFileOf(build))}`,
+    };
+  });
 }
 
 /** Returns the validation error for an error in reading a build's files. Rethrows any other kind of error. */

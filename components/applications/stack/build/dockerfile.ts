@@ -24,10 +24,11 @@ export interface Copy {
   readonly hasExclusions?: true;
 }
 
-interface Run {
+export interface Run {
   readonly words: readonly string[];
   /** The lines of its here-documents. */
   readonly script: string;
+  readonly workdir: string;
   /** The local files that its stage has by then. */
   readonly copies: readonly Copy[];
 }
@@ -125,7 +126,12 @@ export function stagesOf(build: Build): Stage[] {
         const bindMounts = /--mount=(?!\S*(type=(?!bind)|from=))/.test(flags)
           ? [{ from: build.context, to: stage.workdir }]
           : [];
-        stage.runs.push({ words, script, copies: [...stage.copies, ...bindMounts] });
+        // The files of a mounted stage count as if they were in the working directory.
+        const fromStages = [...flags.matchAll(/[=,]from=([^,\s]+)/g)]
+          .flatMap(([, name]) => useStage(name)?.copies ?? [])
+          .map(copy => ({ ...copy, to: stage.workdir }));
+        const copies = [...stage.copies, ...bindMounts, ...fromStages];
+        stage.runs.push({ words, script, workdir: stage.workdir, copies });
         break;
       }
       case "HEALTHCHECK":

@@ -7,7 +7,7 @@ import { createHash } from "node:crypto";
 import { git, gitBytes } from "../../../common/git";
 import type { StackHistory } from "../../../last-state/stacks";
 import type { Build } from "../compose/translate/builds";
-import { unlessUnreadable } from "../compose/translate/folders";
+import { isInside, unlessUnreadable } from "../compose/translate/folders";
 import { baselineOf } from "../preview/snapshot";
 import { type Entry, isIgnored } from "./context";
 import { codeHashOf, headerOf, readEntry, tagOf } from "./hash";
@@ -36,6 +36,8 @@ export interface Former {
   /** Absent unless the image that was deployed with this tag has the present sources. */
   readonly tag?: string;
   readonly codeHash?: string;
+  /** The only sources that differ from those of the deployed image. Absent if that is not known. */
+  readonly edited?: readonly string[];
 }
 
 const wasLeftOut = (name: string): boolean => name.split("/").some(part => GIT_OR_PULUMI_NAME.test(part));
@@ -56,28 +58,55 @@ export class FormerHashes {
   }
 
   public of(build: Build, sources: ImageSources): Former {
-    const changes = this.changes.getOrInsertComputed(contextKeyOf(build), () => this.changesOf(build));
-    const composeNames = this.reader.composeNamesIn(build);
-    const owned = this.reader.entriesOf(build).flatMap(({ name, owner }) => (owner ? `${name}/` : []));
-    const edited = changes
-      .map(({ name }) => name)
-      .filter(name => sources.isRead(name) && !owned.some(prefix => `${name}/`.startsWith(prefix)));
-    // The former hashes would miss these changes.
-    if (edited.some(wasLeftOut)) return {};
+    const edited = this.editedIn(build, sources);
     const hasSameHistory = sources.history === "" || this.commit === this.deployedCommit;
-
     const present = this.hashesOf(build, []);
-    const isUnchanged = present.tag !== undefined && this.isDeployed(present.tag);
-    if (isUnchanged) return hasSameHistory ? present : { codeHash: present.codeHash };
-    if (changes.length === 0 || edited.some(name => !composeNames.includes(name)))
-      return { codeHash: present.codeHash };
 
-    // Only other files have changed since the deployed commit. The hash proves whether Git has told the whole story.
-    const { tag = "", codeHash } = this.hashesOf(build, changes);
-    if (this.isDeployed(tag)) return edited.length === 0 && hasSameHistory ? { tag, codeHash } : { codeHash };
+    // The hash proves whether Git has told all that has changed since the deployed commit.
+    const isPresentDeployed = this.isDeployed(present.tag ?? "");
+    const deployed = isPresentDeployed ? present : this.hashesOf(build, this.changesOf(build));
+    const isProven = this.isDeployed(deployed.tag ?? "");
+    // A deployment with uncommitted files has already had the edits that the former hashes cover.
+    const differing = isPresentDeployed ? edited.filter(wasLeftOut) : edited;
+    const code = this.codeAmong(differing, build);
+
     const deployedSources = Object.values(this.history.deployment?.sources ?? {});
-    const isDeployedCode = deployedSources.some(source => source.startsWith(`${codeHash}+`));
-    return { codeHash: isDeployedCode ? codeHash : present.codeHash };
+    const hasDeployedCode =
+      code.length === 0 &&
+      (isProven || deployedSources.some(source => source.startsWith(`${deployed.codeHash}+`)));
+    const codeHash = hasDeployedCode && !this.mayBeStopped() ? deployed.codeHash : present.codeHash;
+    return {
+      tag: isProven && differing.length === 0 && hasSameHistory ? deployed.tag : undefined,
+      codeHash: code.some(wasLeftOut) ? undefined : codeHash,
+      edited: isProven ? differing : undefined,
+    };
+  }
+
+  /** Returns whether `rollback` may have stopped a deployment of the present files, whose hold has their hashes. */
+  private mayBeStopped(): boolean {
+    const { hasSucceeded, savedMounts } = this.history;
+    const hasNewCode = (build: Build) =>
+      this.codeAmong(this.editedIn(build, this.reader.sourcesOf(build)), build).length > 0;
+    return !hasSucceeded && !savedMounts?.images && this.reader.builds.some(hasNewCode);
+  }
+
+  /** Returns the sources that differ from the deployed commit. */
+  private editedIn(build: Build, { isRead, entries }: ImageSources): string[] {
+    const exempt = this.reader.entriesOf(build).filter(entry => entry.owner && !entries.includes(entry));
+    return this.changesOf(build)
+      .map(({ name }) => name)
+      .filter(name => isRead(name) && !exempt.some(entry => isInside(name, entry.name)));
+  }
+
+  /** Leaves out the compose files and Pulumi's files, which end no hold. */
+  private codeAmong(names: readonly string[], build: Build): string[] {
+    const owned = this.reader.entriesOf(build).flatMap(({ name, owner }) => (owner ? name : []));
+    const others = [...this.reader.composeNamesIn(build), ...owned];
+    return names.filter(name => !others.includes(name));
+  }
+
+  private changesOf(build: Build): readonly Change[] {
+    return this.changes.getOrInsertComputed(contextKeyOf(build), () => this.askGit(build));
   }
 
   /** Returns the former hashes that a build would have without these changes. */
@@ -117,7 +146,7 @@ export class FormerHashes {
   }
 
   /** Returns the files of a context that differ from the deployed commit, or none if Git cannot tell. */
-  private changesOf(build: Build): Change[] {
+  private askGit(build: Build): Change[] {
     const { context } = build;
     const flags = ["--raw", "-z", "--no-abbrev", "--no-renames", "--relative", "--end-of-options"];
     const diff = this.deployedCommit && git(context, "diff", ...flags, this.deployedCommit, "--");

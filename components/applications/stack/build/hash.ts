@@ -4,7 +4,7 @@
  * Never change how files and folders with the usual modes (644 and 755) are hashed: users' images would get new tags,
  * which would rerun their database migrations.
  */
-import { createHash } from "node:crypto";
+import { createHash, type Hash, hash as hashOnce } from "node:crypto";
 import { closeSync, fstatSync, lstatSync, openSync, readFileSync, readlinkSync, readSync } from "node:fs";
 import * as path from "node:path";
 
@@ -16,12 +16,13 @@ import type { Entry } from "./context";
 const LFS_POINTER = Buffer.from("version https://git-lfs.github.com/spec/v1");
 const MAX_POINTER_BYTES = 1024;
 
+/** The size is part of the digests of large files. */
 const buffer = Buffer.allocUnsafe(1 << 20);
 
 /** Ignores the group write bit, because it depends on the umask of the checkout. */
 const permissionsOf = (mode: number): number => mode & 0o7757;
 
-const sha256 = (text: string): string => createHash("sha256").update(text).digest("hex");
+const sha256 = (text: string): string => hashOnce("sha256", text);
 
 /** Returns the hash that tags an image. `salt` changes with the stack's `redeploy`. */
 export function tagOf(build: Build, filesHash: string, salt: string): string {
@@ -48,6 +49,13 @@ export function codeHashOf(build: Build, filesHash: string, commit: string): str
 /** Returns an image's `source` in the record of a release. */
 export const sourceOf = (codeHash: string, salt: string): string => `${codeHash}+${sha256(salt).slice(0, 8)}`;
 
+/** Some of a context's entries, in their order. */
+export interface FileList {
+  readonly entries: readonly Entry[];
+  /** Whether the build can read its whole context. */
+  readonly isWholeContext: boolean;
+}
+
 export interface HashedFiles {
   /** The hash of each list. */
   readonly hashes: readonly string[];
@@ -56,41 +64,44 @@ export interface HashedFiles {
 }
 
 /**
- * Hashes several lists of a context's entries, and reads each file only once.
- * @param all - All entries of the context. Each list has its entries in the same order.
+ * Hashes several lists of a context's entries, and reads each file only once. A list is hashed from the digests of its
+ * files, so that a file which many builds share costs no more time. LEGACY: a whole context is hashed as one stream,
+ * which keeps the tags of earlier versions.
  */
-export function hashFiles(
-  context: string,
-  all: readonly Entry[],
-  lists: readonly (readonly Entry[])[],
-): HashedFiles {
+export function hashFiles(context: string, all: readonly Entry[], lists: readonly FileList[]): HashedFiles {
+  const streams: { entries: readonly Entry[]; hash: Hash; next: number }[] = [];
+  const streamOf = (entries: readonly Entry[]) =>
+    streams.find(
+      ({ entries: other }) =>
+        other.length === entries.length && other.every((entry, i) => entry === entries[i]),
+    );
+  const digests = new Map<Entry, string>();
+  for (const { entries, isWholeContext } of lists)
+    if (!isWholeContext) for (const entry of entries) digests.set(entry, "");
+    else if (!streamOf(entries)) streams.push({ entries, hash: createHash("sha256"), next: 0 });
+
   const pointers = new Set<Entry>();
-  // Lists share a hash until they differ.
-  let groups = [{ hash: createHash("sha256"), cursors: lists.map(list => ({ list, next: 0 })) }];
-
   for (const entry of all) {
-    const hasEntry = ({ list, next }: { list: readonly Entry[]; next: number }) => list[next] === entry;
-    if (groups.some(({ cursors }) => cursors.some(hasEntry) && !cursors.every(hasEntry)))
-      groups = groups.flatMap(({ hash, cursors }) =>
-        [...Map.groupBy(cursors, hasEntry).values()].map(part => ({ hash: hash.copy(), cursors: part })),
-      );
+    const readers = streams.filter(({ entries, next }) => entries[next] === entry);
+    const isDigested = digests.has(entry);
+    if (readers.length === 0 && !isDigested) continue;
 
-    const readers = groups.filter(({ cursors }) => cursors.some(hasEntry));
-    if (readers.length === 0) continue;
+    let digest = "";
     const isPointer = readEntry(context, entry, data => {
       for (const { hash } of readers) hash.update(data);
+      if (isDigested) digest += hashOnce("sha256", data, "base64");
     });
+    if (isDigested) digests.set(entry, digest);
     if (isPointer) pointers.add(entry);
-    for (const { cursors } of readers) for (const cursor of cursors) cursor.next++;
+    for (const stream of readers) stream.next++;
   }
 
-  const digests = new Map(
-    groups.flatMap(({ hash, cursors }) => {
-      const digest = hash.digest("hex");
-      return cursors.map(({ list }) => [list, digest] as const);
-    }),
+  const hashes = lists.map(({ entries, isWholeContext }) =>
+    isWholeContext
+      ? (streamOf(entries)?.hash.copy().digest("hex") ?? "")
+      : sha256(entries.map(entry => digests.get(entry)).join("")),
   );
-  return { hashes: lists.map(list => digests.get(list) ?? ""), pointers };
+  return { hashes, pointers };
 }
 
 type Update = (data: string | Buffer) => void;
@@ -124,7 +135,7 @@ function readFile(name: string, file: string, update: Update): boolean {
     const { mode, size } = fstatSync(handle);
     // A small file needs only one call of `update`, which is faster.
     const start = buffer.write(headerOf(name, mode, size));
-    let read = size > 0 ? readSync(handle, buffer, start, buffer.length - start, null) : 0;
+    let read = fill(handle, start, size);
     update(buffer.subarray(0, start + read));
     const isPointer =
       size < MAX_POINTER_BYTES &&
@@ -132,9 +143,18 @@ function readFile(name: string, file: string, update: Update): boolean {
       LFS_POINTER.compare(buffer, start, start + LFS_POINTER.length) === 0;
 
     for (let left = size - read; left > 0 && read > 0; left -= read)
-      update(buffer.subarray(0, (read = readSync(handle, buffer))));
+      update(buffer.subarray(0, (read = fill(handle, 0, left))));
     return isPointer;
   } finally {
     closeSync(handle);
   }
+}
+
+/** Reads into the buffer until it is full, so that a file has the same parts on every file system. Returns the length. */
+function fill(handle: number, start: number, left: number): number {
+  const wanted = Math.min(left, buffer.length - start);
+  let length = 0;
+  for (let read = 1; length < wanted && read > 0; length += read)
+    read = readSync(handle, buffer, start + length, wanted - length, null);
+  return length;
 }

@@ -22,10 +22,11 @@ import type { Tree } from "../compose/tree";
 import type { Hazard } from "../hazard";
 import type { PlannedBuild } from "./ahead";
 import { buildAll } from "./build-all";
-import { type BuildRun, isDockerStopped, isPushed, runBuild, whyNoBuildx } from "./buildx";
+import { type BuildRun, isDockerStopped, isPushed, runBuild, updateLocalCopy, whyNoBuildx } from "./buildx";
 import { missingContentHazards } from "./checkout";
 import { checkBuilds, unreadableError } from "./checks";
 import { parentImageHazards } from "./parent-images";
+import { readsOf } from "./reads";
 import { type Rebuild, type TaggedImage, Tagger } from "./tags";
 import { uncommittedFileWarnings } from "./uncommitted";
 import { storeErrors, Upload } from "./upload";
@@ -114,6 +115,11 @@ export async function provideImages(
     }
     return { sources };
   }
+  for (const base of new Set(changed.flatMap(({ build, pulls }) => (pulls ? readsOf(build).images : [])))) {
+    logActivity(parent, "pulling", base);
+    await updateLocalCopy(base);
+  }
+
   // Unlike a registry, the store can lose a deployed image: with its only droplet.
   if (usesStore && runs.length > 0) {
     const upload = new Upload(runs, changed, errorPrefix, parent);
@@ -159,6 +165,12 @@ export async function nameImages(
     errorPrefix,
     results.filter(result => "reason" in result),
   );
+
+  for (const base of surroundings().buildsImages ? tagger.baseImages.unanswered : [])
+    void log.info(
+      `neither this machine's Docker nor a registry shows whether ${base} has \`ONBUILD\` instructions, so the images that start from it are rebuilt for any change in their contexts`,
+      parent,
+    );
 
   const { saved } = tagger;
   const images = new Map<string, TaggedImage>();

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import type { Compose, Merged } from "../compose/compose";
 import { FROM_ONE_DOCKERFILE } from "../compose/translate/builds";
 import { deployedName } from "../compose/translate/service-names";
-import { getOwnProperty, treeOf } from "../compose/tree";
+import { getOwnProperty, listOf, treeOf } from "../compose/tree";
 import type { Hazard } from "../hazard";
 import { readsOf, shortNameOf } from "./reads";
 import type { TaggedImage } from "./tags";
@@ -30,7 +30,10 @@ export function parentImageHazards(
   const projects = [stack, projectName ?? [], path.basename(path.dirname(composeFile)).toLowerCase()].flat();
   const parents = Object.entries(written).flatMap(([key, service]) => {
     const { build, image } = treeOf(service);
-    const names = typeof image === "string" ? [image] : projects.map(project => `${project}-${key}`);
+    const names = [
+      ...(typeof image === "string" ? [image] : projects.map(project => `${project}-${key}`)),
+      ...listOf(treeOf(build).tags ?? []).map(String),
+    ];
     const parent = deployedName(key);
     // A build that starts from its own `image` extends a public image.
     const own = names.map(withTag).filter(name => !imagesOf(parent).includes(name));
@@ -42,14 +45,13 @@ export function parentImageHazards(
     const used = parents.filter(({ name }) => images.includes(name));
     return [...new Map(used.map(({ parent, name }) => [parent, name]))].map(([parent, name]): Hazard => ({
       rule: "parent-image",
-      service: tagged.has(parent) ? parent : service,
+      service,
       // What already runs stays deployable until the parent's sources change.
-      subject: `${service} ${tagged.get(parent)?.source.split("+")[0] ?? parent}`,
+      subject: `${parent} ${tagged.get(parent)?.source.split("+")[0] ?? ""}`,
       path: `services.${service}.build`,
       reason: `reads ${name}, the image of the service ${parent}, and would not get that service's changes. ${FROM_ONE_DOCKERFILE}`,
       isNewlyKnown: true,
-      wasIn: deployed =>
-        deployed.services.includes(service) && (!tagged.has(parent) || deployed.hasSameSetting("image")),
+      wasIn: () => tagged.get(parent)?.isUnchanged ?? true,
     }));
   });
 }

@@ -39,7 +39,7 @@ export function select(context: string, all: readonly Entry[], paths: readonly R
     ...resolved.filter(read => !plain.includes(read)).map(matchesUnlessExcluded),
   ];
   const isRead: IsRead = name => passed.has(name) || tests.some(test => test(name));
-  const isNamed: IsRead = name => resolved.some(({ pattern }) => `${pattern}/`.startsWith(`${name}/`));
+  const isNamed: IsRead = name => resolved.some(({ pattern }) => names(pattern, name));
   const isWholeContext = plain.some(({ pattern }) => pattern === "");
   if (isWholeContext) return { entries: all, isRead, isWholeContext, isNamed };
 
@@ -56,6 +56,12 @@ export function select(context: string, all: readonly Entry[], paths: readonly R
 /** Leaves out the entries of Git and Pulumi. A configuration file of Pulumi stays if the Dockerfile names it. */
 export const filesOf = ({ entries, isNamed }: Selection): Entry[] =>
   entries.filter(({ name, type, owner }) => !owner || (owner === "pulumi" && type.isFile() && isNamed(name)));
+
+/** A wildcard names an entry if it begins with a part of that entry's name, as `.gi[t]` does, and `*.yaml` does not. */
+function names(pattern: string, name: string): boolean {
+  const parts = pattern.split("/").slice(0, name.split("/").length);
+  return /^[^*?[]{2}/.test(parts.at(-1) ?? "") && matcherOrAll(parts.join("/"))(name);
+}
 
 const parentOf = (name: string): string => name.slice(0, Math.max(0, name.lastIndexOf("/")));
 

@@ -48,7 +48,7 @@ export class SourceReader {
 
   /** @param composeFiles - The absolute paths of the stack's compose files. */
   public constructor(
-    private readonly builds: readonly Build[],
+    public readonly builds: readonly Build[],
     private readonly composeFiles: readonly string[] = [],
     private readonly project?: Project,
   ) {}
@@ -100,7 +100,10 @@ export class SourceReader {
       return { other, paths, selection, entries, code, history: historyOf(other, reads, selection) };
     });
 
-    const lists = selections.flatMap(({ entries, code }) => [entries, code]);
+    const lists = selections.flatMap(({ entries, code, selection: { isWholeContext } }) => [
+      { entries, isWholeContext },
+      { entries: code, isWholeContext },
+    ]);
     const { hashes, pointers } = hashFiles(build.context, all, lists);
     for (const [i, { other, paths, selection, entries, history }] of selections.entries()) {
       const [hash = "", codeHash = ""] = hashes.slice(2 * i);

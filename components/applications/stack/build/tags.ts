@@ -23,7 +23,7 @@ export interface Rebuild {
 
 /**
  * Each new value of `redeploy` is hashed together with the last salt, so that a former value never selects the images
- * of its time. Removing the setting keeps the images.
+ * of its time. Removing the setting keeps the built images.
  */
 export function rebuildOf(redeploy: string, history: StackHistory): Rebuild {
   const before = baselineOf(history)?.before;
@@ -43,6 +43,8 @@ export interface TaggedImage {
   /** See `Version.source` in nodes-program/src/release/record.py. */
   readonly source: string;
   readonly sources: ImageSources;
+  /** Whether the last successful deployment had an image of the same sources. */
+  readonly isUnchanged: boolean;
 }
 
 export interface TagSettings {
@@ -58,9 +60,9 @@ export class Tagger {
   private readonly formerCodeHashes: Record<string, string>;
   private readonly formerlyMissing: Set<string>;
   private hasUnknownBase: boolean;
-  /** LEGACY: set during the first update after an upgrade from version 0.13.0 or earlier. */
+  /** LEGACY: set while the last successful deployment is one of version 0.13.0 or earlier. */
   private readonly upgrade?: FormerHashes;
-  private readonly baseImages = new BaseImages();
+  public readonly baseImages: BaseImages;
 
   public constructor(
     private readonly reader: SourceReader,
@@ -72,7 +74,8 @@ export class Tagger {
     this.formerCodeHashes = { ...saved?.formerCodeHashes };
     this.formerlyMissing = new Set(saved?.formerlyMissing);
     this.hasUnknownBase = saved?.hasUnknownBase ?? false;
-    if (!saved && !hasNeverBegun(history))
+    this.baseImages = new BaseImages(new Set(saved?.plainBases));
+    if (!hasNeverBegun(history) && baselineOf(history)?.before.build_salt === undefined)
       this.upgrade = new FormerHashes(reader, history, commit, rebuild.lastSalt, tag => this.isDeployed(tag));
   }
 
@@ -80,6 +83,7 @@ export class Tagger {
   public get saved(): SavedImages {
     return {
       hasUnknownBase: this.hasUnknownBase,
+      plainBases: [...this.baseImages.plain].sort(),
       formerTags: Object.fromEntries(Object.entries(this.formerTags).sort()),
       formerCodeHashes: Object.fromEntries(Object.entries(this.formerCodeHashes).sort()),
       formerlyMissing: [...this.formerlyMissing].sort(),
@@ -92,17 +96,18 @@ export class Tagger {
     const sources = await this.sourcesOf(build);
     const codeHash = codeHashOf(build, sources.codeHash, commit);
 
-    const former = this.upgrade?.of(build, sources);
-    if (former?.codeHash) this.formerCodeHashes[codeHash] = former.codeHash;
-    if (former?.tag) {
-      this.formerTags[tagOf(build, sources.hash, rebuild.lastSalt)] = former.tag;
-      for (const { subject } of missingContentOf(build, sources)) this.formerlyMissing.add(subject);
-    }
+    const lastTag = tagOf(build, sources.hash, rebuild.lastSalt);
+    const former = lastTag in this.formerTags ? undefined : this.upgrade?.of(build, sources);
+    if (former?.codeHash) this.formerCodeHashes[codeHash] ??= former.codeHash;
+    if (former?.tag) this.formerTags[lastTag] = former.tag;
+    for (const { names, subject } of former?.edited ? missingContentOf(build, sources) : [])
+      if (!names.some(name => former?.edited?.includes(name))) this.formerlyMissing.add(subject);
 
     return {
       image: `${repository}:${this.tagOf(build, sources, rebuild.salt)}`,
       source: sourceOf(this.formerCodeHashes[codeHash] ?? codeHash, rebuild.salt),
       sources,
+      isUnchanged: this.isUnchanged(build, sources),
     };
   }
 
@@ -111,13 +116,11 @@ export class Tagger {
    * image keeps the decision of its build, so that it needs neither Docker nor a registry.
    */
   private async sourcesOf(build: Build): Promise<ImageSources> {
-    const { lastSalt, pulls } = this.settings.rebuild;
-    const isUnchanged = (sources: ImageSources) => this.isDeployed(this.tagOf(build, sources, lastSalt));
-
+    const { pulls } = this.settings.rebuild;
     const named = this.reader.sourcesOf(build);
-    if (named.isWholeContext || isUnchanged(named)) return named;
+    if (named.isWholeContext || this.isUnchanged(build, named)) return named;
     const whole = () => this.reader.wholeContextOf(build);
-    if (this.hasUnknownBase && isUnchanged(whole())) return whole();
+    if (this.hasUnknownBase && this.isUnchanged(build, whole())) return whole();
 
     if (await this.baseImages.arePlain(readsOf(build).images, pulls || build.options.includes("--pull")))
       return named;
@@ -129,6 +132,10 @@ export class Tagger {
   private tagOf(build: Build, { hash }: ImageSources, salt: string): string {
     const tag = tagOf(build, hash, salt);
     return this.formerTags[tag] ?? tag;
+  }
+
+  private isUnchanged(build: Build, sources: ImageSources): boolean {
+    return this.isDeployed(this.tagOf(build, sources, this.settings.rebuild.lastSalt));
   }
 
   private isDeployed(tag: string): boolean {

@@ -23,6 +23,7 @@ const EMPTY_SNAPSHOT: Snapshot = {
   hazards: [COMPLETE_LIST],
   earlier_hazards: [],
   env_sources: [],
+  build_salt: "",
 };
 
 /** Reduces a deployment to what a preview compares. The values of its services are replaced by hashes. */

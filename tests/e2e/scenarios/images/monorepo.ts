@@ -165,10 +165,11 @@ async function patchedOnce(repository: Monorepo): Promise<void> {
   const base = `${outside.server}/team/base:1`;
   const publish = async (version: string) => {
     await repository.buildLocally(base, `FROM lab/workload:1\nRUN echo ${version} >/base`);
-    await outside.run(`docker push ${base} && docker rmi ${base}`);
+    // The machine that deploys keeps its copy of the first version.
+    await outside.run(`docker tag ${base} ${version} && docker push ${base} && docker tag first ${base}`);
   };
   const composeOf = (services: object) => ({ "compose.yaml": JSON.stringify({ services }) });
-  const web = serviceOf("web", { pull: true });
+  const web = serviceOf("web", { no_cache: true });
 
   await publish("first");
   const files = { "apps/web/Dockerfile": dockerfileOf("COPY apps/web /app", base), ...composeOf({ web }) };
@@ -176,13 +177,21 @@ async function patchedOnce(repository: Monorepo): Promise<void> {
   await publish("patched");
   const unchanged = await repository.release("Wait", { "README.md": "Not in the image" });
   hasChangedNothing(unchanged);
-  assert.match(unchanged.log, /no build runs, despite `services.web.build.pull`.*`stacks.shop.redeploy`/);
+  assert.match(unchanged.log, /no build runs, despite `services.web.build.no_cache`.*`stacks.shop.redeploy`/);
 
   repository.redeploy = "patch";
   await repository.release("Patch");
   assert.equal(await repository.read("web", "/base"), "patched");
+  await repository.release("Edit the page", {
+    "apps/web/code": "3",
+    ...composeOf({ web: serviceOf("web") }),
+  });
+  assert.equal(await repository.read("web", "/base"), "patched");
   // The base image of this service is in no registry.
-  const added = await repository.release("Add the API", composeOf({ web, api: serviceOf("api") }));
+  const added = await repository.release(
+    "Add the API",
+    composeOf({ web: serviceOf("web"), api: serviceOf("api") }),
+  );
   assert.deepEqual(added.started, ["api"]);
   repository.redeploy = undefined;
   hasChangedNothing(await repository.release("Tidy up"));

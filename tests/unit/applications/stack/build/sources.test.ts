@@ -159,6 +159,10 @@ describe("HEAD and the tags", () => {
     ["COPY .git/HEAD /", { ".dockerignore": ".git\n!.git/HEAD" }],
     ["RUN --mount=source=.git,target=.git ./build"],
     ["COPY . .\nRUN git describe"],
+    ["COPY .gi[t] .git"],
+    ["COPY . /app\nRUN /app/bin/build", { "bin/build": "git for-each-ref" }],
+    ["COPY . /app\nWORKDIR /app/api\nRUN make", { "api/Makefile": "V = $(shell git describe)" }],
+    ["COPY . /app\nFROM node\nRUN --mount=from=0,source=/app,target=. git describe"],
     ["COPY . .\nRUN <<EOF\ngit describe\nEOF"],
     ["COPY . .\nRUN ./build.sh", { "build.sh": "git rev-parse HEAD" }],
     ["COPY . .\nRUN npm run build -w @shop/web", { "web/package.json": '{"scripts":{"build":"git log"}}' }],
@@ -180,7 +184,7 @@ test("a file of Pulumi that the Dockerfile names changes the image, but not its 
     const read = (text: string) => {
       save(context, { "Pulumi.prod.yaml": text });
       const reader = new SourceReader([], [], { folder: context, name: "shop", stack: "prod" });
-      return reader.sourcesOf(buildOf(context, "FROM node\nCOPY Pulumi.prod.yaml /"));
+      return reader.sourcesOf(buildOf(context, "FROM node\nCOPY Pulumi.*.yaml /"));
     };
     const before = read("a");
     const after = read("b");

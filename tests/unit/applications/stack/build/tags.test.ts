@@ -4,6 +4,7 @@ import { rmSync } from "node:fs";
 import type { SwarmStackArgs } from "../../../../../components";
 import * as buildx from "../../../../../components/applications/stack/build/buildx";
 import * as reads from "../../../../../components/applications/stack/build/reads";
+import * as selection from "../../../../../components/applications/stack/build/selection";
 import { gitIn } from "../../../../checkout";
 import { type Contents, save } from "../../../helpers/compose/folder";
 import {
@@ -84,6 +85,19 @@ describe("a base image", () => {
     expect((await deploy(last, {}, { onbuild })).built).toEqual(built);
   });
 
+  test("that has once answered keeps a hold while its registry is away", async () => {
+    const build = {
+      context: ".",
+      dockerfile: "web/Dockerfile",
+      labels: { commit: "${DIGITALOCEAN_SWARM_COMMIT}" },
+    };
+    commit({ ...FILES, "compose.yaml": composeWith({ web: { build } }) });
+    const last = await deploy(undefined, {}, { onbuild: { [BASE]: false } });
+    commit({ "README.md": "edited" });
+    const run = await deploy(last);
+    expect([run.built, sourceOf(run, "web")]).toEqual([["web"], sourceOf(last, "web")]);
+  });
+
   test.each([true, false])("is not inspected for an unchanged image (ONBUILD: %s)", async hasOnbuild => {
     commit(FILES);
     const last = await deploy(undefined, {}, { onbuild: { [BASE]: hasOnbuild } });
@@ -116,6 +130,16 @@ describe("`redeploy`", () => {
     expect(sourceOf(again, "api")?.split("+")[0]).toBe(sourceOf(first, "api")?.split("+")[0]);
   });
 
+  test("is remembered through a deployment without builds", async () => {
+    commit(MONOREPO);
+    const patched = await deploy(await deploy(), { redeploy: "1" });
+    const pulled = await deployShop({
+      last: patched,
+      args: { compose: '{"services":{"api":{"image":"a"}}}' },
+    });
+    expect(imageOf(await deploy(pulled), "api")).toBe(imageOf(patched, "api"));
+  });
+
   test("acts again after a failure, and its revert keeps the live images", async () => {
     commit(MONOREPO);
     const live = await deploy(await deploy(), { redeploy: "1" });
@@ -145,16 +169,26 @@ test("the keys that ask for a fresh build apply to a shared image, or get a warn
   expect(warningsOf(await deploy(undefined, {}, { pushed: [imageOf(first, "web")] }))).toEqual(expected);
 });
 
+test("a local cache among the sources is refused until `.dockerignore` lists it", async () => {
+  const build = { context: ".", dockerfile: "web/Dockerfile", cache_to: ["type=local,dest=web/.cache"] };
+  commit({ ...MONOREPO, "compose.yaml": composeWith({ web: { build } }) });
+  expect((await deploy()).refusal).toContain("Add the line `web/.cache` at the end of .dockerignore");
+  commit({ ".dockerignore": "web/.cache" });
+  expect((await deploy()).refusal).toBeUndefined();
+});
+
 /** Deploys as version 0.13.0 did: from the whole context, and without a record of the images. */
-async function deployFormerly(args: Partial<SwarmStackArgs> = {}): Promise<Recording> {
+async function deployFormerly(last?: Recording, args: Partial<SwarmStackArgs> = {}): Promise<Recording> {
   const { readsOf } = reads;
   jest
     .spyOn(reads, "readsOf")
     .mockImplementation(build => ({ ...readsOf(build), images: [], paths: [reads.WHOLE_CONTEXT] }));
-  const run = await deploy(undefined, args);
+  const run = await deploy(last, args);
   jest.restoreAllMocks();
   return withInputs(withFormerRules(run), stdin =>
-    JSON.stringify({ ...(JSON.parse(stdin) as object), images: undefined, build_salt: undefined }),
+    JSON.stringify(JSON.parse(stdin), (key, value: unknown) =>
+      ["images", "build_salt"].includes(key) ? undefined : value,
+    ),
   );
 }
 
@@ -175,24 +209,50 @@ describe("after the upgrade from 0.13.0", () => {
     expect(sourceOf(later, "api")).not.toBe(sourceOf(former, "api"));
   });
 
-  test.each([
-    ["succeeded", (run: Recording) => run],
-    ["failed", async (run: Recording) => withoutRecord(failed(await deploy(run, { timeoutSeconds: 99 })))],
-  ])("other files may have changed since a deployment that %s", async (_, end) => {
+  test("other files may have changed since the last deployment", async () => {
     commit(MONOREPO);
     const former = await deployFormerly();
-    const last = await end(former);
     rmSync("docs", { recursive: true });
     commit({ "README.md": "edited", "a/new.md": "New", "api/server.js": "2" });
     save(".", { "notes.txt": "untracked" });
 
-    const upgraded = await deploy(last);
+    const upgraded = await deploy(former);
     expect(identityOf(upgraded, "web")).toEqual(identityOf(former, "web"));
     expect(imageOf(upgraded, "api")).not.toBe(imageOf(former, "api"));
   });
 
-  const withoutRecord = (run: Recording) =>
-    withInputs(run, stdin => JSON.stringify({ ...(JSON.parse(stdin) as object), images: undefined }));
+  test("a deployment that `rollback` has stopped stays stopped", async () => {
+    commit(MONOREPO);
+    const live = await deployFormerly();
+    commit({ "web/page.js": "faulty" });
+    const stopped = await deployFormerly(live);
+    const upgraded = await deploy(failed(stopped));
+    for (const name of ["api", "web"]) expect(sourceOf(upgraded, name)).toBe(sourceOf(stopped, name));
+    expect(imageOf(upgraded, "api")).toBe(imageOf(live, "api"));
+  });
+
+  test("a hold survives a fix that fails and is reverted", async () => {
+    commit(MONOREPO);
+    const former = await deployFormerly();
+    commit({ "web/page.js": "no fix" });
+    const attempt = failed(await deploy(former));
+    commit({ "web/page.js": "1", "README.md": "edited" });
+    const reverted = await deploy(attempt);
+    for (const name of ["api", "web"]) expect(identityOf(reverted, name)).toEqual(identityOf(former, name));
+  });
+
+  test("an edited file of Pulumi that the Dockerfile names gives a new image, and ends no hold", async () => {
+    const copy = { "web/Dockerfile": "FROM nginx\nCOPY Pulumi.prod.yaml /" };
+    commit({ ...MONOREPO, ...copy, "Pulumi.yaml": "name: shop", "Pulumi.prod.yaml": "1" });
+    // Version 0.13.0 left that file out.
+    jest
+      .spyOn(selection, "filesOf")
+      .mockImplementation(({ entries }) => entries.filter(({ owner }) => !owner));
+    const former = await deployFormerly();
+    commit({ "Pulumi.prod.yaml": "2" });
+    const upgraded = await deploy(former);
+    expect([upgraded.built, sourceOf(upgraded, "web")]).toEqual([["web"], sourceOf(former, "web")]);
+  });
 
   test.each<[string, () => void]>([
     ["a deleted source", () => rmSync("web/page.js")],
@@ -235,6 +295,7 @@ describe("a build that reads another service's image", () => {
     ["ARG BASE=shop-base\nFROM nginx AS a\nFROM $BASE", undefined],
     ["FROM nginx\nCOPY --from=shop-base /app /app", undefined],
     ["FROM shop-api", {}],
+    ["FROM shop-base", { build: { context: "api", tags: ["shop-base"] } }],
     ["FROM shop-base", { image: "shop-base", profiles: ["base"] }],
   ])("is refused: %j with %j", async (from, api) => {
     commit(filesWith(from, api));
@@ -257,6 +318,7 @@ describe("a build that reads another service's image", () => {
   test("stays deployable after the upgrade, until the other service changes", async () => {
     commit(filesWith("FROM shop-base\nCOPY web /app"));
     const upgraded = await deploy(await deployFormerly());
+    expect((await deploy(upgraded, { redeploy: "1" })).refusal).toBeUndefined();
     commit({ "web/page.js": "2" });
     const fixed = await deploy(upgraded);
     expect([upgraded.refusal, fixed.refusal, fixed.built]).toEqual([undefined, undefined, ["web"]]);
@@ -298,8 +360,10 @@ describe("a checkout without contents", () => {
 
   test("is only a warning if the live image lacks the same files", async () => {
     commit({ ...LFS, "web/logo.png": POINTER });
-    const upgraded = await deploy(await deployFormerlyDespiteRefusal());
+    const former = await deployFormerlyDespiteRefusal();
+    const upgraded = await deploy(former);
     commit({ "web/page.js": "2" });
+    expect((await deploy(former)).refusal).toBeUndefined();
     const fixed = await deploy(upgraded);
     expect([upgraded.refusal, fixed.refusal, fixed.built]).toEqual([undefined, undefined, ["web"]]);
     expect(fixed.warnings.join()).toContain("Git LFS pointers");
