@@ -127,6 +127,8 @@ class Request:
     earlier_hazards: Sequence[str] = ()
     # The env files that the stack was read from. They too are only for the next `pulumi up`.
     env_sources: Sequence[Mapping[str, object]] = ()
+    # The part of the built images' tags that `redeploy` has given, also for the next `pulumi up`.
+    build_salt: str = ""
     # The checkout and the person that this deployment comes from.
     origin: Origin = field(default_factory=lambda: Origin(commit="", subject="", dirty=False, who=""))
 
