@@ -22,14 +22,19 @@ export function isNamed(service: EngineService, name: string): boolean {
   return [name, `${stackOf(service)}_${name}`].includes(service.Spec.Name);
 }
 
-/** Returns the service with this name. @throws CommandFailed if no service or several services match. */
-export function findService({ services }: ServiceList, name: string): EngineService {
-  const namesOf = (listed: readonly EngineService[]) =>
-    listed
-      .map(({ Spec }) => Spec.Name)
-      .sort()
-      .join(", ");
+const namesOf = (services: readonly EngineService[]): string =>
+  services
+    .map(({ Spec }) => Spec.Name)
+    .sort()
+    .join(", ");
 
+/** Returns the message for a name that matches no service. */
+export const noSuchService = ({ services }: ServiceList, name: string): string =>
+  `there is no service ${name}; the swarm has ${namesOf(services) || "none"}`;
+
+/** Returns the service with this name. @throws CommandFailed if no service or several services match. */
+export function findService(swarm: ServiceList, name: string): EngineService {
+  const { services } = swarm;
   const exact = services.filter(({ Spec }) => Spec.Name === name);
   const matches = exact.length > 0 ? exact : services.filter(service => isNamed(service, name));
   if (matches.length === 1 && matches[0]) return matches[0];
@@ -37,7 +42,7 @@ export function findService({ services }: ServiceList, name: string): EngineServ
   throw new CommandFailed(
     matches.length > 1
       ? `several stacks have a service ${name}: name one of ${namesOf(matches)}`
-      : `there is no service ${name}; the swarm has ${namesOf(services) || "none"}`,
+      : noSuchService(swarm, name),
   );
 }
 

@@ -4,7 +4,7 @@ import { printable } from "../../components/common/advice";
 import { EXIT_PROBLEM, report } from "../common/print";
 import { CommandFailed } from "../common/process";
 import { stackOf } from "../inspect/facts";
-import { isNamed, resolveServices, withServices } from "../inspect/services";
+import { isNamed, noSuchService, resolveServices, withServices } from "../inspect/services";
 import type { JobList, JobStatus, ServiceList } from "../inspect/swarm";
 import { Backlog } from "../logs/backlog";
 import { type Entry, Printer, receive } from "../logs/entries";
@@ -17,6 +17,10 @@ import type { Session } from "../remote/session";
 import type { Ssh } from "../remote/ssh";
 
 const SLOW_MS = 10_000;
+/** A Unix time before all logs. The manager would take 0 for the present. */
+const BEGINNING = 1;
+const HOW_TO_KEEP_LOGS =
+  "Docker deletes the log of a removed service, such as a migration that has failed. To keep such logs from now on, set `logRetention.days`";
 
 /** What follows the old lines of the tasks: see nodes-program/src/cli/logs.py. */
 interface Summary {
@@ -33,17 +37,25 @@ interface LogSelection extends Selection {
   readonly services: Readonly<Record<string, string>>;
   /** The jobs that do not run now. */
   readonly idleJobs: readonly Job[];
+  /** Whether the user gave `--since`. Otherwise the nodes' archives are searched only for the unknown names. */
+  readonly hasPeriod: boolean;
 }
 
 /** `logs`: prints the existing lines in order of time, and then new lines with `--follow`. */
 export async function main(source: Source, names: readonly string[], options: LogOptions): Promise<void> {
   const { follow = false, timestamps = false } = options;
   const tail = parseTail(options);
-  const since = parseSince(options);
+  const periodStart = parseSince(options);
 
   await withServices(await currentCluster(source), async (session, swarm) => {
-    const selection = { ...(await resolveNames(session, swarm, names)), tail };
+    const selection = {
+      ...(await resolveNames(session, swarm, names)),
+      tail,
+      hasPeriod: periodStart !== null,
+    };
     const { services } = selection;
+    // Only the archives have the log of a removed service, such as a migration that has failed.
+    const since = periodStart ?? (selection.names.unknown.length > 0 ? BEGINNING : null);
     const printer = new Printer(timestamps);
 
     const relay = async (script: Manager) => {
@@ -69,7 +81,7 @@ async function resolveNames(
   session: Session,
   swarm: ServiceList,
   names: readonly string[],
-): Promise<Omit<LogSelection, "tail">> {
+): Promise<Omit<LogSelection, "tail" | "hasPeriod">> {
   const { jobs = [], removedJobs = [] } = names.some(name => mayBeJob(swarm, name))
     ? await Manager.request<JobList>(session, { action: "jobs" }, swarm.from)
     : {};
@@ -117,30 +129,30 @@ async function printBacklog(
 
   // Collect Docker's logs, and then the logs that the nodes have archived for `logRetention`.
   const { history, down, warnings: taskWarnings } = await receive<Summary>(script, add);
+  const { hasPeriod } = selection;
+  const names = hasPeriod ? selection.names : { ...selection.names, services: [], stacks: [] };
   const { kept, warnings: nodeWarnings } = history?.isKept
-    ? await readLogArchives(session, swarm, { ...selection, ...history }, add)
+    ? await readLogArchives(session, swarm, { ...selection, ...history, names }, add)
     : { kept: [], warnings: down.map(node => `the logs on ${node} are missing: the node is down`) };
   clearTimeout(slowNotice);
 
   const hasArchive = (name: string) => kept.some(({ known }) => known.includes(name));
   // A node that has not responded may have any log.
   const hasAllArchives = nodeWarnings.length === 0 || !history?.isKept;
-  // `resolveServices` throws for an unknown name, so pass it the names for which no node has kept a log.
-  if (hasAllArchives)
-    resolveServices(
-      swarm,
-      selection.names.unknown.filter(name => !hasArchive(name)),
-    );
+  const missing = names.unknown.filter(name => !hasArchive(name)).map(name => noSuchService(swarm, name));
+  if (missing[0] && hasAllArchives)
+    throw new CommandFailed(history?.isKept ? missing[0] : `${missing[0]}. ${HOW_TO_KEEP_LOGS}`);
   // A job that is not running and has no archived log still has the log of its last run.
-  for (const job of selection.idleJobs.filter(({ name }) => !hasArchive(name))) {
+  for (const job of selection.idleJobs.filter(({ name }) => !(hasPeriod && hasArchive(name)))) {
     await printLastRun(session.ssh, swarm.from, job, selection.tail);
-    if (history && hasAllArchives && job.lastRun !== "")
+    if (hasPeriod && hasAllArchives && job.lastRun !== "")
       report(`note: ${job.name} has only its last run's log: see \`logRetention\``);
   }
   await printer.print(backlog.drain());
 
-  const warnings = [...taskWarnings, ...nodeWarnings];
-  const notes = history && hasAllArchives ? missingLogNotes(history, kept, jobCreationTimes(swarm)) : [];
+  const warnings = [...taskWarnings, ...nodeWarnings, ...missing];
+  const notes =
+    hasPeriod && history && hasAllArchives ? missingLogNotes(history, kept, jobCreationTimes(swarm)) : [];
   for (const note of notes) report(`note: ${printable(note)}`);
   for (const warning of warnings) report(`warning: ${printable(warning)}`);
   return warnings.length > 0 ? EXIT_PROBLEM : 0;

@@ -3,6 +3,7 @@
 import http.client
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Optional
 from urllib.error import HTTPError
 from urllib.parse import urlsplit
@@ -32,6 +33,7 @@ from data.inventory import take_inventory
 from model.swarm import Swarm
 from nodes.listening import may_listen
 from nodes.observed import observed
+from release.attempt import failed_one_offs
 from release.index import required_pages
 from shared.progress import fail
 from shared.swarm import noted_generation
@@ -67,7 +69,10 @@ def report(node: str, fetched_problems: Optional[Sequence[Violation]] = None) ->
         pages=required_pages(node),
     )
     host_violations = host_problems(node) if fetched_problems is None else fetched_problems
-    swarm_violations = [*check_swarm(swarm, inspect_quorum(swarm.nodes), backups), *task_problems(swarm)]
+    swarm_violations = [
+        *check_swarm(swarm, inspect_quorum(swarm.nodes), backups, partial(failed_one_offs, node)),
+        *task_problems(swarm),
+    ]
     overlay = check_overlay(swarm)
     violations = [
         *missing_stacks(swarm, stacks),

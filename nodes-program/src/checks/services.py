@@ -3,8 +3,9 @@ checks run after each deployment, and for the `status` command."""
 
 import math
 import shlex
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 
 from checks.violation import Rule, Violation, redeploy_setting
 from model.copy import Copy, CopyState
@@ -30,11 +31,21 @@ IF_A_CACHE = (
 )
 
 
-def violations(swarm: Swarm, services: Sequence[Service]) -> list[Violation]:
+# Returns the one-offs of a stack's failed deployments, given the stack's name.
+FailedOneOffs = Callable[[str], Collection[str]]
+
+
+def no_failed_one_offs(_stack: str) -> Collection[str]:
+    return ()
+
+
+def violations(
+    swarm: Swarm, services: Sequence[Service], failed_one_offs_of: FailedOneOffs = no_failed_one_offs
+) -> list[Violation]:
     """Runs the checks of single services on each of `services`, and returns the problems."""
-    checks = (
+    checks: Sequence[Callable[[Swarm, Service], Iterator[Violation]]] = (
         scaled_to_zero,
-        missing_tasks,
+        partial(missing_tasks, failed_one_offs_of=failed_one_offs_of),
         unsafe_restart_policy,
         skipped_pre_start,
         misplaced_tasks,
@@ -85,7 +96,7 @@ def scaled_to_zero(swarm: Swarm, service: Service) -> Iterator[Violation]:
         )
 
 
-def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
+def missing_tasks(swarm: Swarm, service: Service, failed_one_offs_of: FailedOneOffs) -> Iterator[Violation]:
     """Reports a service that runs fewer tasks than desired, keeps crashing, or has exited although it may be
     a server."""
     spec = service.spec
@@ -117,6 +128,8 @@ def missing_tasks(swarm: Swarm, service: Service) -> Iterator[Violation]:
     fix = f"`docker service ps --no-trunc {spec.name}` on a manager shows the details"
     if service.stopped_replicas and spec.label(OWNER_LABEL):
         fix = f"The swarm does not start it again. To start it, {how_to_redeploy(spec.stack)}"
+        if lifecycle is Lifecycle.ONE_OFF and spec.name in failed_one_offs_of(spec.stack):
+            fix = how_to_retry(spec.name)
     for name, node in locked_data(swarm, service):
         why = f"a `volumes` command has stopped the service, and locked {name}"
         fix = how_to_unlock(name, node.hostname, name in swarm.half_replaced)
@@ -190,7 +203,7 @@ def crash_loop_violation(swarm: Swarm, service: Service, failures: Sequence[Task
     )
 
 
-def removed_services(swarm: Swarm) -> Iterator[Violation]:
+def removed_services(swarm: Swarm, failed_one_offs_of: FailedOneOffs) -> Iterator[Violation]:
     """Finds services that a SwarmStack deployed and that no longer exist. Each service has a label that lists
     all services of its stack. The lists can differ after a rollback or without `prune`, so a service counts
     only if it is in every list."""
@@ -201,12 +214,11 @@ def removed_services(swarm: Swarm) -> Iterator[Violation]:
 
     for stack, names in sorted(expected.items()):
         for name in sorted(names - swarm.services.keys()):
-            fix = (
-                f"To create it again, {how_to_redeploy(stack)}. If the service is a one-off that failed,"
-                " a rollback has removed it. In that case, fix the one-off first, because"
-                " it will run again"
-            )
-            yield Violation(Rule.REMOVED, name, f"the service {name} of the stack {stack} is gone", fix)
+            what = f"the service {name} of the stack {stack} is gone"
+            if name in failed_one_offs_of(stack):
+                yield Violation(Rule.REMOVED, name, f"{what} after a failed deployment", how_to_retry(name))
+            else:
+                yield Violation(Rule.REMOVED, name, what, f"To create it again, {how_to_redeploy(stack)}")
 
 
 def unsafe_restart_policy(_: Swarm, service: Service) -> Iterator[Violation]:
@@ -326,6 +338,15 @@ def several_owners(swarm: Swarm, service: Service) -> Iterator[Violation]:
 def title_of(service: Service) -> str:
     stack = service.spec.stack
     return f"the service {service.name}{f' of the stack {stack}' if stack else ''}"
+
+
+def how_to_retry(one_off: str) -> str:
+    """Returns the advice for a one-off of a failed deployment. After a failure, even an unchanged stack is
+    deployed again, so the advice needs no setting that would also update the stack's images."""
+    return (
+        "Fix or revert the change that has failed, and run `pulumi up`, which runs the one-off again."
+        f" `digitalocean-swarm logs {one_off}` may show why it failed"
+    )
 
 
 def how_to_redeploy(stack: str) -> str:

@@ -7,7 +7,13 @@ from collections.abc import Iterator, Sequence
 from checks.backups import BackupState, failed_volume_backups, overdue_backups
 from checks.images import lost_images
 from checks.jobs import failed_jobs
-from checks.services import isolation_violations, removed_services, violations
+from checks.services import (
+    FailedOneOffs,
+    isolation_violations,
+    no_failed_one_offs,
+    removed_services,
+    violations,
+)
 from checks.violation import Rule, Violation
 from client.inspect import has_cloud_firewall
 from model.backups import fix_for_missing_data
@@ -24,7 +30,12 @@ from shared.service_labels import COPYING_LABEL
 MAX_USED_FRACTION = 0.8
 
 
-def check_swarm(swarm: Swarm, quorum: Quorum, backups: Sequence[BackupState] = ()) -> list[Violation]:
+def check_swarm(
+    swarm: Swarm,
+    quorum: Quorum,
+    backups: Sequence[BackupState] = (),
+    failed_one_offs_of: FailedOneOffs = no_failed_one_offs,
+) -> list[Violation]:
     """Returns the problems of the swarm's nodes, backups, networks, volumes, images, services and jobs."""
     return [
         *unavailable_nodes(swarm),
@@ -37,11 +48,13 @@ def check_swarm(swarm: Swarm, quorum: Quorum, backups: Sequence[BackupState] = (
         *lost_images(swarm),
         *temporary_volume_states(swarm),
         *violations(
-            swarm, [service for _, service in sorted(swarm.services.items()) if not service.spec.is_run]
+            swarm,
+            [service for _, service in sorted(swarm.services.items()) if not service.spec.is_run],
+            failed_one_offs_of,
         ),
         *failed_jobs(swarm),
         *isolation_violations(swarm),
-        *removed_services(swarm),
+        *removed_services(swarm, failed_one_offs_of),
     ]
 
 

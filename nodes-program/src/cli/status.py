@@ -4,6 +4,7 @@ import hashlib
 from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict, replace
+from functools import partial
 from typing import Optional
 
 from alerts import URLS_CONFIG
@@ -35,6 +36,7 @@ from client.timers import has_volume_backups, timer_of
 from data.inventory import Inventory
 from model.swarm import Swarm
 from nodes.observed import use_report
+from release.attempt import failed_one_offs
 from release.index import list_releases
 from shared.engine import Json
 from shared.progress import retry
@@ -63,7 +65,8 @@ def status(checks_assets: bool = False, node_ids: Optional[Mapping[str, str]] = 
     stacks = list(missing_stacks(swarm, expected_stacks(COMMAND))) if has_alerts() else []
     http_ports = State("", find_config(URLS_CONFIG)).value.get("http_ports", []) if has_alerts() else []
     others = other_nodes(swarm)
-    problems = [*check_swarm(swarm, quorum, backups), *([] if others else task_problems(swarm)), *stacks]
+    swarm_problems = check_swarm(swarm, quorum, backups, partial(failed_one_offs, COMMAND))
+    problems = [*swarm_problems, *([] if others else task_problems(swarm)), *stacks]
 
     releases = [release for release in list_releases(COMMAND) if release["live"]]
     pages = {url for release in releases for url in release.get("pages", {})}

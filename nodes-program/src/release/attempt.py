@@ -86,6 +86,11 @@ class AttemptStore:
         remove_attempt_files()
 
 
+def failed_one_offs(who: str, stack: str) -> frozenset[str]:
+    """Returns the one-offs of a stack's failed deployments. Unlike `read`, this works in any folder."""
+    return frozenset(retry(who, AttemptStore(who, stack).state).value.get("failed_one_offs", ()))
+
+
 def is_rejected(who: str, one_off: ServiceSpec) -> bool:
     """Returns whether a one-off has the version of a deployment that failed or was rolled back. Always False
     for a job, and for a stack without releases."""

@@ -111,6 +111,25 @@ def test_a_finding(damage, text):
     assert text in findings(cluster)
 
 
+@pytest.mark.parametrize("is_removed", [True, False])
+def test_only_a_failed_one_off_needs_no_redeploy(is_removed: bool) -> None:
+    cluster = Cluster()
+    once = service(deploy={"restart_policy": {"condition": "none"}})
+    cluster.deploy(
+        request({"web": service(), "migrate": once}, release={"migrate": {"lifecycle": "one-off"}})
+    )
+    migration = cluster.services.pop("shop_migrate")
+    if not is_removed:
+        failed = replace(migration.tasks[0], state=State.FAILED, desired_state=State.SHUTDOWN, error=CRASH)
+        cluster.services["shop_migrate"] = replace(migration, tasks=[failed])
+
+    [removed_by_hand] = check_swarm(cluster.swarm, Quorum([], ()))
+    assert "redeploy" in removed_by_hand.fix
+
+    [violation] = check_swarm(cluster.swarm, Quorum([], ()), failed_one_offs_of=lambda _: {"shop_migrate"})
+    assert "run `pulumi up`" in violation.fix and "redeploy" not in violation.fix
+
+
 def test_a_service_with_locked_data_gets_the_advice_for_the_lock():
     cluster = Cluster()
     cluster.deploy(request({"db": service("rows")}))

@@ -45,6 +45,16 @@ function countsIn(log: string): number[] {
   });
 }
 
+/** Returns a stack whose migration prints a line, and then exits with a status. */
+const migrating = (line: string, status: number) => ({
+  services: {
+    migrate: shell(`echo ${line}; exit ${status}`, { ...ON_WORKER, restart: "no" }),
+    app: printing("echo started", {
+      depends_on: { migrate: { condition: "service_completed_successfully" } },
+    }),
+  },
+});
+
 const STEPS: Record<string, (world: World) => Promise<void>> = {
   async "ten-tasks"(world) {
     const web = printing(`seq 2000 | awk '{ printf "%0200d\\n", $1 }'`, onNode("worker-0", { replicas: 2 }));
@@ -58,6 +68,10 @@ const STEPS: Record<string, (world: World) => Promise<void>> = {
     assert.deepEqual(countsIn(stdout), Array(10).fill(2000));
     assert.match(stderr, /old_web may lack lines .* set `logRetention.days`/);
     assert.deepEqual(countsIn(await run(world, "logs tty")), [1, 1]);
+    assert.match(
+      await run(world, "logs migrate", 2),
+      /there is no service migrate.* set `logRetention.days`/,
+    );
   },
 
   async "turn-on"(world) {
@@ -65,6 +79,27 @@ const STEPS: Record<string, (world: World) => Promise<void>> = {
     const before = await running();
     await world.up({ ...CONFIG, logRetention: { days: 14 } });
     assert.deepEqual(await running(), before);
+  },
+
+  async "failed-migration"(world) {
+    const stack = new DirectStack(world, "books");
+    await stack.deploy(migrating("migrated", 0));
+    await stack.fails(migrating("column vat contains null values", 1));
+
+    for (const names of ["migrate", "books_migrate", "migrate books_app"]) {
+      const log = await run(world, `logs ${names}`);
+      assert.match(log, /books_migrate\S+ +\| column vat contains null values/);
+      assert.doesNotMatch(log, /note|warning/);
+    }
+    assert.doesNotMatch(await run(world, "logs typo", 2), /logRetention/);
+
+    const status = await run(world, "status", 1);
+    assert.match(status, /books_migrate[^]*Fix or revert .* run `pulumi up`/);
+    assert.doesNotMatch(status, /redeploy/);
+
+    await stack.deploy(migrating("migrated", 0));
+    assert.doesNotMatch((await swarm(world, ["status"])).stdout, /is gone/);
+    await world.onControl("docker service rm books_app books_migrate");
   },
 
   async follow(world) {
