@@ -2,6 +2,7 @@
 
 The volumes are mounted read-only, so they can share a file through a hard link, which appears at once and
 takes no space. Beside its files, each volume has a list of the files that it has borrowed from other volumes.
+A volume gets that list only once it has all files of its image, so the list also marks it as complete.
 """
 
 import json
@@ -10,10 +11,9 @@ import re
 import stat
 import time
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Optional
+from typing import NamedTuple, Optional
 
 from files import FilesError
 from files.images import opened_image
@@ -22,8 +22,13 @@ from shared.engine import EngineError, ask
 
 NOT_FOUND, IN_USE = 404, 409
 LIST_FILE = "borrowed.json"
-# A volume keeps the files of this many other versions, so that failed releases do not pile up in it.
-MOST_VERSIONS = 3
+# A volume keeps the files of this many earlier versions, because a browser tab can stay open for days.
+EARLIER_VERSIONS = 5
+# It also keeps those of this many versions that were deployed over it, and that may have failed. They are
+# counted separately, so that failed releases displace no version that was live.
+ATTEMPTED_VERSIONS = 3
+# In a list, this precedes the volume's name of such a version.
+ATTEMPTED = "attempted:"
 # A deployment fills a volume before its `pre_start` hooks, so a container may mount the volume much later.
 UNUSED_SECONDS = 24 * 3600
 # Matches the names of the files and folders from which an application learns which assets are its own.
@@ -51,7 +56,7 @@ class Folder:
 
     service: str
     path: str
-    # The image of each version, by the name of its volume.
+    # The image of each version, by the name of its volume. The version that is being deployed comes first.
     images: Mapping[str, str]
 
 
@@ -71,28 +76,45 @@ class AssetVolume:
         self.list_file = self.root.with_name(LIST_FILE)
         # The borrowed paths by the name of their volume, the most recent volume last.
         self.borrowed = self.read_list()
-        self.own = set(files_in(self.root)) - self.borrowed_paths()
+        self.files = set(files_in(self.root))
+        self.own = self.files - self.borrowed_paths()
 
     def borrowed_paths(self) -> set[str]:
         return {path for paths in self.borrowed.values() for path in paths}
 
-    def borrow_from(self, others: Sequence["AssetVolume"]) -> None:
-        """Adds the files of other images that this volume's image lacks, and drops the oldest such files."""
+    def own_files(self, prefix: str = "") -> "Loan":
+        return Loan(prefix + self.name, self, self.own)
+
+    def earlier_files(self) -> list["Loan"]:
+        """Returns the files that this volume has from earlier versions, the most recent version last."""
+        return [
+            Loan(name, self, self.files.intersection(paths))
+            for name, paths in self.borrowed.items()
+            if not name.startswith(ATTEMPTED)
+        ]
+
+    def borrow(self, loans: Sequence["Loan"]) -> None:
+        """Adds the files of other versions that this volume's image lacks, and drops the oldest such files.
+
+        loans: the most recent version last."""
         own = {COMPRESSED.sub("", path) for path in self.own}
-        for other in others:
-            self.borrowed.pop(other.name, None)
-            self.borrowed[other.name] = sorted(
-                path for path in other.own if COMPRESSED.sub("", path) not in own and not is_manifest(path)
-            )
+        links: dict[str, AssetVolume] = {}
+        for key, lender, paths in (loan for loan in loans if loan.key != self.name):
+            wanted = {path for path in paths if COMPRESSED.sub("", path) not in own and not is_manifest(path)}
+            listed = [*self.borrowed.pop(key, []), *self.borrowed.pop(ATTEMPTED + key, [])]
+            self.borrowed[key] = sorted(wanted.union(listed))
+            links.update(dict.fromkeys(wanted, lender))
 
         # The list is saved first, so that no borrowed file can pass for the image's after an interruption.
         self.save_list()
-        for other in others:
-            for path in self.borrowed[other.name]:
-                self.link(other, Path(path))
+        for path, lender in sorted(links.items()):
+            self.link(lender, Path(path))
 
         before = self.borrowed_paths()
-        self.borrowed = dict(list(self.borrowed.items())[-max(MOST_VERSIONS, len(others)) :])
+        attempted = [key for key in self.borrowed if key.startswith(ATTEMPTED)]
+        earlier = [key for key in self.borrowed if key not in attempted]
+        for key in (*earlier[:-EARLIER_VERSIONS], *attempted[:-ATTEMPTED_VERSIONS]):
+            del self.borrowed[key]
         for path in before - self.borrowed_paths():
             self.unlink(Path(path))
         self.save_list()
@@ -127,10 +149,8 @@ class AssetVolume:
         for parent in reversed(path.parents):
             folder = self.root / parent
             if not folder.exists():
-                original = (other.root / parent).stat()
                 folder.mkdir()
-                os.chown(folder, original.st_uid, original.st_gid)
-                folder.chmod(stat.S_IMODE(original.st_mode))
+                copy_permissions(other.root / parent, folder)
         os.link(other.root / path, self.root / path)
 
     def unlink(self, path: Path) -> None:
@@ -143,6 +163,16 @@ class AssetVolume:
         for parent in list(path.parents)[:-1]:
             if not os.listdir(self.root / parent):
                 (self.root / parent).rmdir()
+
+
+class Loan(NamedTuple):
+    """The files of one version, which another volume can borrow."""
+
+    # The version's key in a list of borrowed files.
+    key: str
+    # The volume that has the files.
+    lender: AssetVolume
+    paths: Collection[str]
 
 
 def is_manifest(path: str) -> bool:
@@ -167,35 +197,83 @@ def exchange_files(folders: Sequence[Folder]) -> Gaps:
 
         # Docker fills only an empty volume, so an empty volume must get no other files.
         filled = [volume for volume in volumes.values() if volume and volume.own]
-        for volume in filled:
-            volume.borrow_from([other for other in filled if other is not volume])
+        share_files(filled, new_name=next(iter(folder.images)))
 
     needed = {name for folder in folders for name in folder.images}
     remove_replaced({folder.service for folder in folders}, needed)
     return Gaps(without_image, empty)
 
 
-def filled_volume(folder: Folder, name: str) -> Optional[AssetVolume]:
-    """Returns a volume once Docker has filled it, or None if that needs an image that this node lacks."""
-    with suppress(FileNotFoundError):
-        mountpoint = mountpoint_of(name)
-        # A volume without a list or a container may be incomplete, as after a reboot during its filling.
-        if not Path(mountpoint).with_name(LIST_FILE).exists():
-            remove(name)
-        if os.listdir(mountpoint):
-            return AssetVolume(name, mountpoint)
+def share_files(volumes: Sequence[AssetVolume], new_name: str) -> None:
+    """Gives each volume the files of the others. The volume of the version that is being deployed also takes
+    over the files of the earlier versions, whose volumes may be gone."""
+    new = [volume for volume in volumes if volume.name == new_name]
+    old = [volume for volume in volumes if volume.name != new_name]
+    old_files = [volume.own_files() for volume in old]
+    earlier_files = [loan for volume in old for loan in volume.earlier_files()]
 
-    mount = asset_mount(folder.service, name, folder.path)
+    for volume in new:
+        volume.borrow([*earlier_files, *old_files])
+    for volume in old:
+        volume.borrow([*old_files, *(other.own_files(ATTEMPTED) for other in new)])
+
+
+def filled_volume(folder: Folder, name: str) -> Optional[AssetVolume]:
+    """Returns a volume once it has all files of its image, or None if that needs an image that this node
+    lacks."""
+    try:
+        mountpoint = Path(mountpoint_of(name))
+        has_files = bool(os.listdir(mountpoint))
+    except FileNotFoundError:
+        has_files = False
+
+    image = folder.images[name]
+    if has_files and mountpoint.with_name(LIST_FILE).exists():
+        is_filled = True
+    elif not has_files or remove(name):
+        is_filled = fill(folder, name, image)
+    else:
+        # A task has filled the volume, but perhaps only in part, as on a full disk. Docker never completes a
+        # volume, and even a stopped container prevents its removal. So the files come from a second volume.
+        # Its name is new, because an interrupted attempt may have left an incomplete one.
+        spare = f"{name}.{os.urandom(4).hex()}"
+        is_filled = fill(folder, spare, image)
+        if is_filled:
+            move_files(Path(mountpoint_of(spare)), mountpoint)
+            remove(spare)
+    return AssetVolume(name, mountpoint_of(name)) if is_filled else None
+
+
+def fill(folder: Folder, name: str, image: str) -> bool:
+    """Lets Docker fill an empty or a new volume. Returns False if this node lacks the image."""
     try:
         # Docker fills a volume when it creates a container.
-        with opened_image(folder.images[name], [mount]):
-            return AssetVolume(name, mountpoint_of(name))
+        with opened_image(image, [asset_mount(folder.service, name, folder.path)]):
+            return True
     except EngineError as error:
         if error.status == NOT_FOUND:
-            return None
-        # Docker would never complete a volume that it has filled in part, as on a full disk.
+            return False
+        # The files that were copied may have filled the disk.
         remove(name)
         raise
+
+
+def move_files(source: Path, target: Path) -> None:
+    """Moves the content of a folder over that of another folder. A task that serves the target's files never
+    misses a file meanwhile. Follows no symbolic link."""
+    for entry in list(source.iterdir()):
+        existing = target / entry.name
+        if existing.is_dir() and not (existing.is_symlink() or entry.is_symlink()):
+            move_files(entry, existing)
+        else:
+            entry.replace(existing)
+    copy_permissions(source, target)
+
+
+def copy_permissions(source: Path, target: Path) -> None:
+    original = source.stat()
+    os.chown(target, original.st_uid, original.st_gid)
+    target.chmod(stat.S_IMODE(original.st_mode))
 
 
 def mountpoint_of(name: str) -> str:

@@ -1,7 +1,7 @@
 """Describes asset volumes, with which the tasks of two versions serve each other's scripts and styles.
 
 The label `assets` names folders of a service's image. Each image gets a read-only volume at each folder,
-which Docker fills from the image on any node. A deployment adds the other version's missing files to it.
+which Docker fills from the image on any node. A deployment adds the missing files of other versions to it.
 
 An asset volume stands for a part of the image. So `mounts_of` and `TaskTemplate.mounts` leave its mount out,
 and no rule for volumes applies to it.

@@ -6,7 +6,7 @@ import shutil
 import pytest
 
 from files import FilesError
-from files.assets import MOST_VERSIONS, Folder, Gaps, exchange_files, files_in
+from files.assets import Folder, Gaps, exchange_files, files_in
 from model.assets import ASSETS_OF_LABEL, VOLUME_PREFIX
 from shared.engine import EngineError
 
@@ -116,12 +116,61 @@ def test_files_and_volumes_do_not_pile_up_over_releases(engine):
     engine.build("other", "other.css")
     exchange("other", service="admin")
     engine.mounted.add(name_of("0"))
-    for number in range(6):
+    release_all(engine, 9)
+
+    assert styles_of(engine, "8") == "345678"
+    assert engine.volumes() == ["admin.other", "web.0", "web.7", "web.8"]
+
+
+def release_all(engine: Engine, count: int) -> None:
+    for number in range(count):
         engine.build(str(number), f"{number}.css")
         exchange(str(number), str(max(0, number - 1)))
 
-    assert engine.files("5").keys() == {"4.css", "5.css"}
-    assert engine.volumes() == ["admin.other", "web.0", "web.4", "web.5"]
+
+def styles_of(engine: Engine, image: str) -> str:
+    return "".join(sorted(path.removesuffix(".css") for path in engine.files(image)))
+
+
+def test_failed_releases_displace_no_version_that_was_live(engine: Engine) -> None:
+    release_all(engine, 6)
+    for image in "abcdef":
+        engine.build(image, f"{image}.css")
+        exchange(image, "5")
+    assert styles_of(engine, "5") == "012345def"
+
+    engine.build("6", "6.css")
+    exchange("6", "5")
+    assert styles_of(engine, "6") == "123456"
+
+
+def test_a_version_that_was_rolled_back_counts_as_recent(engine: Engine) -> None:
+    release_all(engine, 8)
+    exchange("6", "7")
+    assert styles_of(engine, "6") == "234567"
+
+    engine.build("8", "8.css")
+    exchange("8", "6")
+    assert styles_of(engine, "8") == "345678"
+
+
+def test_a_file_stays_for_five_versions_after_the_last_image_that_had_it(engine: Engine) -> None:
+    for number in range(9):
+        engine.build(str(number), f"{number}.css", *["logo.png"] * (number < 3))
+        exchange(str(number), str(max(0, number - 1)))
+        assert engine.files(str(number)).get("logo.png") == (str(min(number, 2)) if number < 8 else None)
+
+
+def test_a_listed_file_that_was_never_linked_is_not_passed_on(engine: Engine) -> None:
+    engine.build("host", "secret")
+    engine.build("a", "packs/secret", "a.css")
+    engine.build("b", "b.css")
+    (engine.root / "b/packs").symlink_to(engine.root / "host")
+    engine.build("c", "c.css")
+
+    exchange("b", "a")
+    exchange("c", "b")
+    assert styles_of(engine, "c") == "abc"
 
 
 def test_files_do_not_pile_up_over_failed_releases(engine):
@@ -130,7 +179,7 @@ def test_files_do_not_pile_up_over_failed_releases(engine):
         engine.build(str(number), f"{number}/app.css", "common.js", "vendor.js")
         exchange(str(number), "live")
 
-    recent = map(str, range(6 - MOST_VERSIONS, 6))
+    recent = map(str, range(3, 6))
     assert set(os.listdir(engine.data("live"))) == {"live.css", "common.js", "vendor.js", *recent}
 
 
@@ -176,15 +225,40 @@ def test_a_volume_that_is_filled_in_part_is_removed(engine):
     assert engine.volumes() == []
 
 
-@pytest.mark.parametrize(("is_mounted", "files"), [(False, {"a.css", "a.js"}), (True, {"a.css"})])
-def test_a_volume_whose_filling_was_interrupted_is_filled_again_unless_it_is_mounted(
-    engine, is_mounted, files
-):
-    engine.build("a", "a.css", "a.js")
-    engine.data("a").mkdir(parents=True)
-    (engine.data("a") / "a.css").write_text("a")
-    if is_mounted:
-        engine.mounted.add(name_of("a"))
+def fill_in_part(engine: Engine) -> None:
+    """Leaves a volume with one complete file, and one file that is cut short."""
+    engine.build("new", "a.css", "js/a.js", "js/b.js", "fonts/a.woff")
+    (engine.data("new") / "js").mkdir(parents=True)
+    (engine.data("new") / "a.css").write_text("new")
+    (engine.data("new") / "js/a.js").write_text("n")
 
-    assert exchange("a") == Gaps([], [])
-    assert engine.files("a").keys() == files
+
+@pytest.mark.parametrize("is_mounted", [False, True])
+def test_a_volume_whose_filling_was_interrupted_is_completed(engine: Engine, is_mounted: bool) -> None:
+    fill_in_part(engine)
+    if is_mounted:
+        engine.mounted.add(name_of("new"))
+
+    assert exchange("new") == Gaps([], [])
+    assert engine.files("new") == dict.fromkeys(["a.css", "js/a.js", "js/b.js", "fonts/a.woff"], "new")
+    assert engine.volumes() == ["web.new"]
+
+
+def test_a_mounted_volume_is_not_marked_as_complete_on_a_full_disk(engine: Engine) -> None:
+    fill_in_part(engine)
+    engine.mounted.add(name_of("new"))
+    engine.is_disk_full = True
+
+    with pytest.raises(EngineError, match="no space"):
+        exchange("new")
+    assert os.listdir(engine.data("new").parent) == ["_data"]
+    assert engine.volumes() == ["web.new"]
+
+
+def test_a_mounted_volume_is_not_marked_as_complete_without_its_image(engine: Engine) -> None:
+    fill_in_part(engine)
+    engine.mounted.add(name_of("new"))
+    shutil.rmtree(engine.root / "new")
+
+    assert exchange("new") == Gaps([name_of("new")], [])
+    assert os.listdir(engine.data("new").parent) == ["_data"]

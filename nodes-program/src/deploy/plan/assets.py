@@ -79,7 +79,8 @@ def asset_label_refusals(specs: Mapping[str, ServiceSpec]) -> Iterator[str]:
 
 def plan_exchanges(plan: Plan, swarm: Swarm, fallback: Mapping[str, ServiceSpec]) -> Iterator[Exchange]:
     """Yields an exchange for each asset folder whose tasks get another volume. A new service has one too,
-    because a replica could otherwise start while Docker is still filling the volume for another replica.
+    because a replica could otherwise start while Docker is still filling the volume for another replica. A
+    service whose last deployment failed has one, because its tasks may have filled the volume only in part.
 
     fallback: the specs that a rollback restores."""
     for name, planned in plan.services.items():
@@ -99,7 +100,7 @@ def plan_exchanges(plan: Plan, swarm: Swarm, fallback: Mapping[str, ServiceSpec]
         for folder in spec.asset_folders:
             versions = {volume_for(version, folder): version for version in (spec, *old_specs)}
             is_new_folder = running is None or folder not in running.spec.asset_folders
-            if len(versions) > 1 or is_new_folder:
+            if len(versions) > 1 or is_new_folder or planned.is_unverified:
                 yield Exchange(name, folder, versions, nodes)
 
 

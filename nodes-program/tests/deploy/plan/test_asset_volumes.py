@@ -154,3 +154,13 @@ def test_the_label_covers_a_volume_of_the_image():
 
     (warning,) = new_volume_warnings(spec, image, cluster.swarm)
     assert "/app/rows" in warning.text
+
+
+def test_the_volume_of_a_failed_deployment_is_prepared_again() -> None:
+    cluster = Cluster()
+    image = "app@sha256:" + "5e" * 32
+    cluster.deploy(request({"web": service(image=image, **labelled())}))
+    changed = request({"web": service(image=image, environment={"FIXED": "yes"}, **labelled())})
+
+    assert not list(plan_exchanges(cluster.plan(changed), cluster.swarm, {}))
+    assert list(plan_exchanges(cluster.plan(changed, unproven=frozenset({"shop_web"})), cluster.swarm, {}))

@@ -96,7 +96,7 @@ export async function assetVersions(stack: DirectStack, server: string): Promise
     assert.deepEqual(await traffic.stop(), []);
     assert.doesNotMatch(log, /warning|digitalocean-swarm-assets/);
   };
-  for (const version of [1, 2, 3, 4]) await push(world, version);
+  for (const version of [1, 2, 3, 4, 5]) await push(world, version);
 
   // No deployment prepares the worker, which is therefore like a new node.
   const { deploy: onManager } = onNode("manager-0");
@@ -123,9 +123,13 @@ export async function assetVersions(stack: DirectStack, server: string): Promise
   const onNodes = (script: string) => Promise.all(NODES.map(node => must(world, world.node(node), script)));
   await onNodes(`docker container prune --force --filter label=com.docker.stack.namespace=${name}`);
   await visited("the next release", () => stack.deploy(file(4), args));
-  await assertFiles(stack, 4, [1]);
+  await assertFiles(stack, 4, [1, 2]);
   const counts = await onNodes(`docker volume ls --quiet | grep -c ${name}_web`);
   assert.deepEqual(counts.map(Number), [2, 2]);
+
+  // A tab outlives several releases, although the volumes of its version are gone.
+  await visited("a further release", () => stack.deploy(file(5), args));
+  await assertFiles(stack, 5, [1, 2, 4]);
 
   for (const command of ["volumes", "status"])
     assert.doesNotMatch((await swarm(world, [command])).stdout, /digitalocean-swarm-assets/);
