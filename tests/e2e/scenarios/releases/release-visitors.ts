@@ -2,7 +2,7 @@
 import * as assert from "node:assert/strict";
 
 import { ask } from "../../clients/account-api";
-import { type DirectStack, sideBySide } from "../../clients/direct-stack";
+import { type DirectStack, onManager, onWorker, sideBySide } from "../../clients/direct-stack";
 import { failuresDuring, labAuthority, pageOf, provideProxy, PROXY } from "../../clients/https";
 import { AppStack } from "../../fixtures/app-stack";
 import { DOMAIN } from "../../fixtures/ingress-app/app";
@@ -15,6 +15,8 @@ import { ofItsOwnCluster } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 import { assetVersions } from "./cases/asset-versions";
+import { assetsOnFullDisk } from "./cases/assets-on-full-disk";
+import { migratedApi, migratedApiAfterUpgrade } from "./cases/migrated-api";
 import { SHARED_IMAGES } from "./cases/shared-images";
 import { RELEASES_ON_WORKER } from "./compose-applications";
 import { FAILING_PULLS, rollbackWithoutRegistry } from "./pulls/cases";
@@ -68,8 +70,16 @@ export const RELEASE_VISITORS = ofItsOwnCluster(
     });
     await sideBySide(world, RELEASES_ON_WORKER);
     await sideBySide(world, { ...FAILING_PULLS, ...SHARED_IMAGES });
+    await sideBySide(
+      world,
+      onManager({
+        api: stack => migratedApi(stack, server),
+        "upgraded-api": stack => migratedApiAfterUpgrade(stack, server),
+      }),
+    );
     await sideBySide(world, { "registry-down": rollbackWithoutRegistry });
     await sideBySide(world, { "asset-versions": stack => assetVersions(stack, server) });
+    await sideBySide(world, onWorker({ "full-disk": assetsOnFullDisk }));
     await sideBySide(world, { site: stack => outages(stack, images) });
     await removeDroplets(world, ["registry"]);
     await world.destroy();
