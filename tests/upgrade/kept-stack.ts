@@ -76,6 +76,7 @@ const NO_TRIGGERS = [
   "earlier_hazards",
   "readiness_check",
   "env_sources",
+  "build_salt",
 ];
 /** The contents of a stack's configs, or their versions. No kept stack has secrets. */
 interface ByKind {

@@ -90,9 +90,12 @@ class Monorepo {
   }
 
   /** Builds an image on the machine that deploys. */
-  public async buildLocally(image: string, dockerfile: string, ...flags: string[]): Promise<void> {
-    const options = { env: this.outside.env, input: dockerfile, timeout: 300_000 };
-    await execa("docker", ["buildx", "build", "--load", `--tag=${image}`, ...flags, "-"], options);
+  public async buildLocally(image: string, dockerfile: string): Promise<void> {
+    await this.docker(["buildx", "build", "--load", `--tag=${image}`, "-"], dockerfile);
+  }
+
+  public async docker(args: readonly string[], input = ""): Promise<void> {
+    await execa("docker", args, { env: this.outside.env, input, timeout: 300_000 });
   }
 
   private async tasks(): Promise<string[]> {
@@ -165,8 +168,9 @@ async function patchedOnce(repository: Monorepo): Promise<void> {
   const base = `${outside.server}/team/base:1`;
   const publish = async (version: string) => {
     await repository.buildLocally(base, `FROM lab/workload:1\nRUN echo ${version} >/base`);
+    await repository.docker(["push", base]);
     // The machine that deploys keeps its copy of the first version.
-    await outside.run(`docker tag ${base} ${version} && docker push ${base} && docker tag first ${base}`);
+    await outside.run(`docker tag ${base} ${version} && docker tag first ${base}`);
   };
   const composeOf = (services: object) => ({ "compose.yaml": JSON.stringify({ services }) });
   const web = serviceOf("web", { no_cache: true });
