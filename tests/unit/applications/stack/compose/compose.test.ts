@@ -167,3 +167,11 @@ test.each([
     plain,
   });
 });
+
+test.each([
+  ["linux/arm64", "linux/arm64"],
+  // A new field would deploy every such stack again after an upgrade.
+  ["linux/amd64", undefined],
+])("a manager learns of `platform: %s` as %s, for its refusal", (platform, sent) =>
+  expect(read({ "compose.yaml": web(`platform: ${platform}`) }).release.web?.platform).toBe(sent),
+);
