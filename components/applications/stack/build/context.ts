@@ -10,6 +10,8 @@ import { GIT_OR_PULUMI_NAME, type Owner, ownerOf, type Project } from "./owners"
 export interface Entry {
   /** The path relative to the build context. */
   readonly name: string;
+  /** The `name` of the folder that has the entry. Empty for the context itself. */
+  readonly folder: string;
   readonly type: Dirent;
   /** Whether this is a folder that is empty after applying `.dockerignore`. */
   readonly isEmptyFolder: boolean;
@@ -59,7 +61,7 @@ export function entriesOf(build: BuildFiles, project?: Project): Entry[] {
   const walk = (folder: string, parent?: Match): boolean => {
     let hasEntries = false;
     for (const type of listFolder(path.join(context, folder), parent?.isIgnored ?? false)) {
-      const name = folder + type.name;
+      const name = folder ? `${folder}/${type.name}` : type.name;
       const match = rules.match(name, parent);
       const mayHaveChildren = type.isDirectory() && (!match.isIgnored || rules.mayIncludeIn(name));
       const owner = GIT_OR_PULUMI_NAME.test(type.name)
@@ -67,15 +69,16 @@ export function entriesOf(build: BuildFiles, project?: Project): Entry[] {
         : undefined;
       if (owner) {
         // An exception such as `!.git/HEAD` gives the build a part of an ignored folder.
-        if (!match.isIgnored || mayHaveChildren) entries.push({ name, type, isEmptyFolder: false, owner });
+        if (!match.isIgnored || mayHaveChildren)
+          entries.push({ name, folder, type, isEmptyFolder: false, owner });
         hasEntries ||= !match.isIgnored;
         continue;
       }
 
-      const hasIncludedChildren = mayHaveChildren && walk(`${name}/`, match);
+      const hasIncludedChildren = mayHaveChildren && walk(name, match);
       if (match.isIgnored && !hasIncludedChildren) continue;
       hasEntries = true;
-      entries.push({ name, type, isEmptyFolder: type.isDirectory() && !hasIncludedChildren });
+      entries.push({ name, folder, type, isEmptyFolder: type.isDirectory() && !hasIncludedChildren });
     }
     return hasEntries;
   };

@@ -60,7 +60,7 @@ export interface HashedFiles {
   /** The hash of each list. */
   readonly hashes: readonly string[];
   /** The files that have the contents of a Git LFS pointer. */
-  readonly pointers: ReadonlySet<Entry>;
+  readonly pointers: readonly Entry[];
 }
 
 /**
@@ -69,39 +69,48 @@ export interface HashedFiles {
  * which keeps the tags of earlier versions.
  */
 export function hashFiles(context: string, all: readonly Entry[], lists: readonly FileList[]): HashedFiles {
-  const streams: { entries: readonly Entry[]; hash: Hash; next: number }[] = [];
-  const streamOf = (entries: readonly Entry[]) =>
-    streams.find(
-      ({ entries: other }) =>
-        other.length === entries.length && other.every((entry, i) => entry === entries[i]),
-    );
-  const digests = new Map<Entry, string>();
-  for (const { entries, isWholeContext } of lists)
-    if (!isWholeContext) for (const entry of entries) digests.set(entry, "");
-    else if (!streamOf(entries)) streams.push({ entries, hash: createHash("sha256"), next: 0 });
+  // Each cursor follows the pass over `all`. A list that is given twice has one cursor.
+  const cursors: Cursor[] = [];
+  const cursorOfList = lists.map(({ entries, isWholeContext }) => {
+    const isSame = (other: Cursor) =>
+      Boolean(other.stream) === isWholeContext &&
+      other.entries.length === entries.length &&
+      other.entries.every((entry, i) => entry === entries[i]);
+    const stream = isWholeContext ? createHash("sha256") : undefined;
+    const cursor = cursors.find(isSame) ?? { entries, next: 0, stream, digests: "" };
+    if (!cursors.includes(cursor)) cursors.push(cursor);
+    return cursor;
+  });
 
-  const pointers = new Set<Entry>();
+  const pointers: Entry[] = [];
   for (const entry of all) {
-    const readers = streams.filter(({ entries, next }) => entries[next] === entry);
-    const isDigested = digests.has(entry);
-    if (readers.length === 0 && !isDigested) continue;
+    const readers = cursors.filter(({ entries, next }) => entries[next] === entry);
+    if (readers.length === 0) continue;
 
-    let digest = "";
     const isPointer = readEntry(context, entry, data => {
-      for (const { hash } of readers) hash.update(data);
-      if (isDigested) digest += hashOnce("sha256", data, "base64");
+      let digest: string | undefined;
+      for (const cursor of readers)
+        if (cursor.stream) cursor.stream.update(data);
+        else cursor.digests += digest ??= hashOnce("sha256", data, "base64");
     });
-    if (isDigested) digests.set(entry, digest);
-    if (isPointer) pointers.add(entry);
-    for (const stream of readers) stream.next++;
+    if (isPointer) pointers.push(entry);
+    for (const cursor of readers) cursor.next++;
   }
 
-  const hashes = lists.map(({ entries, isWholeContext }) =>
-    isWholeContext
-      ? (streamOf(entries)?.hash.copy().digest("hex") ?? "")
-      : sha256(entries.map(entry => digests.get(entry)).join("")),
+  const hashes = new Map(
+    cursors.map(cursor => [cursor, cursor.stream?.digest("hex") ?? sha256(cursor.digests)]),
   );
-  return { hashes, pointers };
+  return { hashes: cursorOfList.map(cursor => hashes.get(cursor) ?? ""), pointers };
+}
+
+/** A list while it is hashed. */
+interface Cursor {
+  readonly entries: readonly Entry[];
+  /** The position of the next entry. */
+  next: number;
+  /** Set for a whole context. Any other list gathers `digests`. */
+  readonly stream?: Hash;
+  digests: string;
 }
 
 type Update = (data: string | Buffer) => void;

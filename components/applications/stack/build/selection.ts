@@ -34,10 +34,8 @@ export function select(context: string, all: readonly Entry[], paths: readonly R
   const resolved = paths.flatMap(read => followLinks(context, read, stops, passed, MAX_LINKS));
 
   const plain = resolved.filter(({ excluded }) => excluded.length === 0);
-  const tests = [
-    matchesAny(plain.map(({ pattern }) => pattern)),
-    ...resolved.filter(read => !plain.includes(read)).map(matchesUnlessExcluded),
-  ];
+  const matchesPlain = matchesAny(plain.map(({ pattern }) => pattern));
+  const tests = [matchesPlain, ...resolved.filter(read => !plain.includes(read)).map(matchesUnlessExcluded)];
   const isRead: IsRead = name => passed.has(name) || tests.some(test => test(name));
   const isNamed: IsRead = name => resolved.some(({ pattern }) => names(pattern, name));
   const isWholeContext = plain.some(({ pattern }) => pattern === "");
@@ -45,9 +43,12 @@ export function select(context: string, all: readonly Entry[], paths: readonly R
 
   // `COPY --parents` also copies the modes of the folders above a source. A folder follows its contents in `all`.
   const parents = new Set<string>();
-  const entries = all.filter(({ name, type }) => {
-    const isSelected = isRead(name) || (type.isDirectory() && parents.has(name));
-    if (isSelected) parents.add(parentOf(name));
+  let last = { folder: "", isRead: false };
+  const entries = all.filter(({ name, folder, type }) => {
+    // One test is enough for all entries of a folder that is read completely.
+    if (folder !== last.folder) last = { folder, isRead: folder !== "" && matchesPlain(folder) };
+    const isSelected = last.isRead || isRead(name) || (type.isDirectory() && parents.has(name));
+    if (isSelected) parents.add(folder);
     return isSelected;
   });
   return { entries, isRead, isWholeContext, isNamed };

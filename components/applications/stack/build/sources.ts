@@ -96,7 +96,8 @@ export class SourceReader {
       const paths = [...further, ...reads.paths];
       const selection = select(other.context, all, paths);
       const entries = filesOf(selection);
-      const code = entries.filter(({ name, owner }) => !owner && !composeNames.includes(name));
+      const isCode = ({ name, owner }: Entry) => !owner && !composeNames.includes(name);
+      const code = entries.every(isCode) ? entries : entries.filter(isCode);
       return { other, paths, selection, entries, code, history: historyOf(other, reads, selection) };
     });
 
@@ -112,7 +113,7 @@ export class SourceReader {
         isRead: selection.isRead,
         isWholeContext: selection.isWholeContext,
         entries,
-        pointers: entries.filter(entry => pointers.has(entry)),
+        pointers: pointers.filter(entry => selection.isRead(entry.name)),
         history,
         hash: hash + history,
         codeHash,
