@@ -20,7 +20,7 @@ const SLOW_MS = 10_000;
 /** A Unix time before all logs. The manager would take 0 for the present. */
 const BEGINNING = 1;
 const HOW_TO_KEEP_LOGS =
-  "Docker deletes the log of a removed service, such as a migration that has failed. To keep such logs from now on, set `logRetention.days`";
+  "If the service was removed, as a failed migration is, Docker has deleted its log. To keep such logs from now on, set `logRetention.days`";
 
 /** What follows the old lines of the tasks: see nodes-program/src/cli/logs.py. */
 interface Summary {

@@ -331,7 +331,11 @@ class Deployment:
         if errors := self.written_files.archive_before_deletion(self.facts.is_recovery, self.scans):
             return findings_of(errors)
         self.prepare_volumes()
-        share_assets(self.client, self.monitor, self.plan, self.fallback, self.hand_over_if_requested)
+        errors = share_assets(
+            self.client, self.monitor, self.plan, self.fallback, self.hand_over_if_requested
+        )
+        if errors:
+            return findings_of(errors)
         # Without a rollback, an early verdict would only leave the deployment half done.
         return self.await_services(Goal.SITES if self.should_roll_back else Goal.SERVICES)
 

@@ -11,7 +11,7 @@ import re
 import stat
 import time
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import NamedTuple, Optional
 
@@ -66,6 +66,12 @@ class Gaps:
 
     without_image: Sequence[str]
     empty: Sequence[str]
+    # The volumes that may have only a part of their files, each with the reason why it was not completed.
+    incomplete: Mapping[str, str] = field(default_factory=dict)
+
+
+class IncompleteVolumeError(Exception):
+    """A volume that is in use could not be completed."""
 
 
 class AssetVolume:
@@ -190,8 +196,14 @@ def exchange_files(folders: Sequence[Folder]) -> Gaps:
     """Gives each version the other versions' files, and removes the services' older volumes."""
     without_image = []
     empty = []
+    incomplete = {}
     for folder in folders:
-        volumes = {name: filled_volume(folder, name) for name in folder.images}
+        volumes = {}
+        for name in folder.images:
+            try:
+                volumes[name] = filled_volume(folder, name)
+            except IncompleteVolumeError as error:
+                incomplete[name] = str(error)
         without_image += [name for name, volume in volumes.items() if volume is None]
         empty += [name for name, volume in volumes.items() if volume and not volume.own]
 
@@ -201,7 +213,7 @@ def exchange_files(folders: Sequence[Folder]) -> Gaps:
 
     needed = {name for folder in folders for name in folder.images}
     remove_replaced({folder.service for folder in folders}, needed)
-    return Gaps(without_image, empty)
+    return Gaps(without_image, empty, incomplete)
 
 
 def share_files(volumes: Sequence[AssetVolume], new_name: str) -> None:
@@ -237,7 +249,10 @@ def filled_volume(folder: Folder, name: str) -> Optional[AssetVolume]:
         # volume, and even a stopped container prevents its removal. So the files come from a second volume.
         # Its name is new, because an interrupted attempt may have left an incomplete one.
         spare = f"{name}.{os.urandom(4).hex()}"
-        is_filled = fill(folder, spare, image)
+        try:
+            is_filled = fill(folder, spare, image)
+        except EngineError as error:
+            raise IncompleteVolumeError(str(error)) from error
         if is_filled:
             move_files(Path(mountpoint_of(spare)), mountpoint)
             remove(spare)
@@ -259,13 +274,14 @@ def fill(folder: Folder, name: str, image: str) -> bool:
 
 
 def move_files(source: Path, target: Path) -> None:
-    """Moves the content of a folder over that of another folder. A task that serves the target's files never
-    misses a file meanwhile. Follows no symbolic link."""
+    """Moves the files that the folder `target` lacks, or has only in part. A task that serves the target's
+    files never misses a file meanwhile. Follows no symbolic link."""
     for entry in list(source.iterdir()):
         existing = target / entry.name
         if existing.is_dir() and not (existing.is_symlink() or entry.is_symlink()):
             move_files(entry, existing)
-        else:
+        # Replacing a complete file would detach a config that a task has mounted at its path.
+        elif not (os.path.lexists(existing) and existing.lstat().st_size == entry.lstat().st_size):
             entry.replace(existing)
     copy_permissions(source, target)
 

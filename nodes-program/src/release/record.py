@@ -95,6 +95,8 @@ class ServiceRecord:
     behind: Sequence[str]
     # LEGACY: versions up to 0.11.0 did not record it.
     is_application: Optional[bool] = None
+    # LEGACY: versions up to 0.13.0 did not record it.
+    depends_only_on_migration: Optional[bool] = None
 
 
 @dataclass(frozen=True)

@@ -249,10 +249,18 @@ def test_a_mounted_volume_is_not_marked_as_complete_on_a_full_disk(engine: Engin
     engine.mounted.add(name_of("new"))
     engine.is_disk_full = True
 
-    with pytest.raises(EngineError, match="no space"):
-        exchange("new")
+    assert "no space" in exchange("new").incomplete[name_of("new")]
     assert os.listdir(engine.data("new").parent) == ["_data"]
     assert engine.volumes() == ["web.new"]
+
+
+def test_a_complete_file_of_a_mounted_volume_is_not_replaced(engine: Engine) -> None:
+    fill_in_part(engine)
+    engine.mounted.add(name_of("new"))
+    inode = (engine.data("new") / "a.css").stat().st_ino
+
+    exchange("new")
+    assert (engine.data("new") / "a.css").stat().st_ino == inode
 
 
 def test_a_mounted_volume_is_not_marked_as_complete_without_its_image(engine: Engine) -> None:

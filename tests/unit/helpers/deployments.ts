@@ -76,7 +76,7 @@ export async function deployShop({
   jest.spyOn(buildx, "whyNoBuildx").mockResolvedValue(undefined);
   jest.spyOn(buildx, "isDockerStopped").mockReturnValue(false);
   jest.spyOn(buildx, "isPushed").mockImplementation(image => Promise.resolve(pushed.includes(image)));
-  jest.spyOn(buildx, "updateLocalCopy").mockResolvedValue(undefined);
+  jest.spyOn(buildx, "updateLocalCopy").mockResolvedValue(true);
   jest.spyOn(buildx, "hasLocalOnbuild").mockResolvedValue(undefined);
   jest.spyOn(buildx, "hasRemoteOnbuild").mockImplementation(image => Promise.resolve(onbuild[image]));
   jest.spyOn(buildx, "runBuild").mockImplementation(run => {

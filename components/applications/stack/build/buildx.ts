@@ -120,11 +120,16 @@ export async function usesLocalImages(): Promise<boolean> {
 
 /**
  * Updates the engine's copy of a base image, if there is one. `--pull` leaves that copy as it is, and later builds would
- * start from it. The build itself reports an image that cannot be pulled.
+ * start from it. Returns false if the engine keeps an old copy.
  */
-export async function updateLocalCopy(image: string): Promise<void> {
-  const hasCopy = (await docker(["image", "inspect", "--", image], INSPECT_SECONDS)).succeeded;
-  if (hasCopy) await docker(["pull", "--quiet", "--", image], BUILD_SECONDS);
+export async function updateLocalCopy(image: string): Promise<boolean> {
+  const copy = await docker(
+    ["image", "inspect", "--format={{.Os}}/{{.Architecture}}", "--", image],
+    INSPECT_SECONDS,
+  );
+  if (!copy.succeeded) return true;
+  const [platform = "linux/amd64"] = /^\w+\/\w+$/m.exec(copy.output) ?? [];
+  return (await docker(["pull", "--quiet", `--platform=${platform}`, "--", image], BUILD_SECONDS)).succeeded;
 }
 
 /** Returns whether the engine's copy of an image has `ONBUILD` instructions, or `undefined` if there is no copy. */

@@ -1,4 +1,5 @@
 /** Checks a stack's builds without Docker. */
+import { existsSync } from "node:fs";
 import { relative } from "node:path";
 
 import type { ValidationError } from "../../../common/errors";
@@ -66,6 +67,8 @@ function copiedCacheHazards(service: string, build: Build, { isRead }: ImageSour
       rule: "copied-cache",
       service,
       subject: name,
+      isNewlyKnown: true,
+      wasIn: () => existsSync(folder),
       path: `services.${service}.build.cache_to`,
       reason: `writes to ${name}, which the next build would copy into the image. Add the line \`${lineFor(name)}\` at the end of ${relative(".", ignoreFileOf(build))}`,
     };

@@ -117,7 +117,11 @@ export async function provideImages(
   }
   for (const base of new Set(changed.flatMap(({ build, pulls }) => (pulls ? readsOf(build).images : [])))) {
     logActivity(parent, "pulling", base);
-    await updateLocalCopy(base);
+    if (!(await updateLocalCopy(base)))
+      void log.warn(
+        `this machine could not update its copy of ${base}, from which later builds start. Run \`docker pull ${base}\` to see why`,
+        parent,
+      );
   }
 
   // Unlike a registry, the store can lose a deployed image: with its only droplet.

@@ -1,7 +1,7 @@
 """Gives the old and the new version of a service each other's scripts and styles, before a new task starts.
 
 Both versions get their files at once, so the rollback of a failed deployment has nothing to copy. A failure
-is only a warning, because each version still serves its own files.
+is only a warning as long as each version still serves its own files.
 """
 
 import time
@@ -41,13 +41,14 @@ def share_assets(
     plan: Plan,
     fallback: Mapping[str, ServiceSpec],
     before_poll: Callable[[], None],
-) -> None:
-    """Prepares the asset volumes on all nodes that need them.
+) -> list[str]:
+    """Prepares the asset volumes on all nodes that need them. Returns an error for each volume of a new
+    version that may be incomplete. A rollback goes on with a warning instead.
 
     fallback: the specs that a rollback restores."""
     exchanges = list(plan_exchanges(plan, monitor.swarm, fallback))
     if not exchanges:
-        return
+        return []
 
     is_urgent = plan.kind is not Kind.UP
     seconds = URGENT_SECONDS if is_urgent else CALL_SECONDS
@@ -74,6 +75,23 @@ def share_assets(
     before_poll()
     for warning in dict.fromkeys(text for entry in exchanges for text in warnings_of(entry, results)):
         client.console.warn(warning)
+
+    errors = [text for entry in exchanges for text in incomplete_volumes_of(entry, results)]
+    for error in errors if is_urgent else ():
+        client.console.warn(error)
+    return [] if is_urgent else errors
+
+
+def incomplete_volumes_of(exchange: Exchange, results: Results) -> Iterator[str]:
+    new_volume = next(iter(exchange.versions))
+    for node in exchange.nodes:
+        result = results[node.id]
+        if isinstance(result, Gaps) and new_volume in result.incomplete:
+            yield (
+                f"{exchange.service} may have only a part of its files in {exchange.folder} on {node.title},"
+                f" and they could not be copied again: {result.incomplete[new_volume]}. Make room for two"
+                " copies of that folder on the node's disk, and deploy again"
+            )
 
 
 def exchange_on_nodes(exchanges: Sequence[Exchange], node_ids: set[str], seconds: float) -> Results:
@@ -119,7 +137,7 @@ def pull(
 
 def warnings_of(exchange: Exchange, results: Results) -> Iterator[str]:
     """Yields warnings about the nodes that have not exchanged all files, and about an empty folder."""
-    new_volume = next(iter(exchange.versions))
+    new_volume, *old_volumes = exchange.versions
     for node in exchange.nodes:
         result = results[node.id]
         if isinstance(result, NodeError):
@@ -127,7 +145,7 @@ def warnings_of(exchange: Exchange, results: Results) -> Iterator[str]:
         elif missing := [name for name in exchange.versions if name in result.without_image]:
             reason = f"the node has not pulled {exchange.versions[missing[0]].template.image}"
         else:
-            reason = ""
+            reason = "; ".join(result.incomplete[name] for name in old_volumes if name in result.incomplete)
 
         if reason and len(exchange.versions) > 1:
             yield (

@@ -85,6 +85,7 @@ def plan_service(
         may_be_worker=sites.may_be_worker(draft),
         role=sites.role_of(draft),
         is_application=sites.is_application(draft),
+        depends_only_on_migration=sites.depends_only_on_migration(draft),
         behind=sites.behind(draft),
         misplaced=misplaced,
     )

@@ -85,7 +85,7 @@ def plan_exchanges(plan: Plan, swarm: Swarm, fallback: Mapping[str, ServiceSpec]
     fallback: the specs that a rollback restores."""
     for name, planned in plan.services.items():
         spec = planned.spec
-        if not (planned.action.changes_tasks and spec.replicas) or planned.lifecycle is Lifecycle.ONE_OFF:
+        if not (planned.has_changed and spec.replicas) or planned.lifecycle is Lifecycle.ONE_OFF:
             continue
 
         running = swarm.services.get(name)

@@ -51,11 +51,13 @@ def with_corrected_roles(old: ReleaseRecord, live: ReleaseRecord) -> ReleaseReco
         now = live.services.get(name)
         if not (now and now.is_application and now.is_built and before.is_built):
             return False
+        if not now.depends_only_on_migration or before.depends_only_on_migration is not None:
+            return False
 
         # A record has no entry for a one-off.
         servers = {other for other in before.needs if other in old.services}
         one_offs = set(before.needs) - servers
-        has_same_place = set(before.needs) <= set(now.needs) and clients_in(old, name) <= clients_in(
+        has_same_place = set(before.needs) == set(now.needs) and clients_in(old, name) <= clients_in(
             live, name
         )
         return bool(servers and one_offs) and has_same_place

@@ -69,6 +69,7 @@ def describe_release(
             needs=sorted(with_dependencies(planned.needs, plan.services)),
             behind=sorted(planned.behind),
             is_application=planned.is_application,
+            depends_only_on_migration=planned.depends_only_on_migration,
         )
 
     settings = Settings(

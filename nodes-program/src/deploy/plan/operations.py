@@ -105,6 +105,8 @@ class ServicePlan:
     # Whether the compose file declares or shows that the service is an application. Unlike `role`, this also
     # judges a service whose files are not data on one node.
     is_application: bool = False
+    # LEGACY: versions up to 0.13.0 took such an application for a database.
+    depends_only_on_migration: bool = False
     # For a service that takes requests: the other servers that are known to belong to its site.
     behind: frozenset[str] = frozenset()
     # The IDs of the service's tasks that are running on a node that does not have the service's volume.

@@ -167,8 +167,8 @@ def role_advice(service: ServicePlan) -> Iterator[str]:
 
     check = "" if spec.waits_until_ready else ", a `healthcheck`,"
     yield (
-        "If the service is your application, and two tasks can share its files, as they can share uploads,"
-        f" give the service the label `{ROLE_LABEL}: application` in `deploy.labels`{check} and"
+        "If the service is your application, and its files are uploads and no embedded database such as"
+        f" SQLite, give the service the label `{ROLE_LABEL}: application` in `deploy.labels`{check} and"
         " `deploy.update_config.order: start-first`"
     )
 

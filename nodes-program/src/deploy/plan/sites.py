@@ -18,9 +18,10 @@ from shared.service_labels import IMAGE_LABEL
 
 # Finds host names: in a URL, before a port, or as the value of a variable such as DB_HOST.
 HOST = re.compile(r"(?://|@)([\w.-]+)|(?<![\w./-])([\w.-]+):\d|^\w*(?:HOST|HOSTNAME|SERVER|ADDR)=([\w.-]+)$")
-# Finds the host in the URL of a database that has migrations, as in `postgresql+psycopg://shop@db/shop`.
+# Finds the host of a database that has migrations, as in `postgresql+psycopg://shop@db/shop` or `DB_HOST=db`.
 DATABASE_HOST = re.compile(
     r"\b(?:postg\w+|mysql2?|mariadb|mssql|sqlserver|mongodb)(?:\+\w+)?://(?:\S*@)?([\w.-]+)"
+    r"|^(?:\w+_)?(?:DB_|DATABASE_|PG|POSTGRES_|MYSQL_)HOST=([\w.-]+)$"
 )
 
 
@@ -116,12 +117,20 @@ class Sites:
     def depends_on_server(self, draft: Draft) -> bool:
         """Returns whether a service depends on another long-running service, as an application does on its
         database."""
-        # The environment of a database may name other services too, for its backups or in a shared env file.
-        names = self.needs[draft.name] if self.clients_of(draft) else self.dependencies[draft.name]
-        others = [self.drafts[name] for name in names]
-        return any(is_other_server(other, draft) for other in others) or any(
+        others = self.required_by(draft)
+        return any(is_other_server(other, draft) for other in others) or self.depends_only_on_migration(draft)
+
+    def depends_only_on_migration(self, draft: Draft) -> bool:
+        """Returns whether a service depends on a server only through its migration."""
+        others = self.required_by(draft)
+        return not any(is_other_server(other, draft) for other in others) and any(
             self.is_migration_of(other, draft) for other in others if other.lifecycle is Lifecycle.ONE_OFF
         )
+
+    def required_by(self, draft: Draft) -> list[Draft]:
+        # The environment of a database may name other services too, for its backups or in a shared env file.
+        names = self.needs[draft.name] if self.clients_of(draft) else self.dependencies[draft.name]
+        return [self.drafts[name] for name in names]
 
     def is_migration_of(self, one_off: Draft, draft: Draft) -> bool:
         """Returns whether a one-off, for which a service waits, migrates that service's database.
@@ -129,12 +138,15 @@ class Sites:
         The dependencies alone do not show that. A database may also wait for a one-off that needs a server,
         for example to create a bucket for its backups, or to restore its files from that bucket."""
         servers = {server.name for server in self.servers_before(one_off) if is_other_server(server, draft)}
-        if servers & self.services_named_in(self.settings_of(draft), DATABASE_HOST):
+        names_database = bool(servers & self.services_named_in(self.settings_of(draft), DATABASE_HOST))
+        shares_code = bool(servers) and self.has_same_sources(one_off, draft)
+        if names_database and shares_code:
             return True
 
         prepares_files = bool(one_off.spec.mounted_anywhere & draft.spec.mounted_anywhere)
-        is_migrated = any(client.lifecycle is Lifecycle.ONE_OFF for client in self.clients_of(draft))
-        return bool(servers) and self.has_same_code(one_off, draft) and not (prepares_files or is_migrated)
+        clients = (client for client in self.clients_of(draft) if client is not one_off)
+        is_migrated = any(client.lifecycle is Lifecycle.ONE_OFF for client in clients)
+        return not is_migrated and (names_database or (shares_code and not prepares_files))
 
     def servers_before(self, one_off: Draft) -> list[Draft]:
         """Returns the long-running services for which a one-off waits, directly or through other one-offs."""
@@ -145,7 +157,7 @@ class Sites:
         reached = (self.drafts[name] for name in post_order(graph, one_off.name, set()))
         return [draft for draft in reached if draft.lifecycle is not Lifecycle.ONE_OFF]
 
-    def has_same_code(self, first: Draft, second: Draft) -> bool:
+    def has_same_sources(self, first: Draft, second: Draft) -> bool:
         """Returns whether two services have the same image, or images built from the same sources."""
         images = (draft.spec.label(IMAGE_LABEL) for draft in (first, second))
         return len({self.request.sources.get(image) or image for image in images}) == 1

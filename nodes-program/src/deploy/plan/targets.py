@@ -62,7 +62,9 @@ def find_release(history: History, number: int) -> ReleaseRecord:
             one_off: version for one_off, version in live.steps.items() if one_off not in live.hold.steps
         }
         restored = replace(original, services=services, steps={**original.steps, **one_offs})
-        shipped = [other for other in history if other.summary.number > number and has_later_code(other, records)]
+        shipped = [
+            other for other in history if other.summary.number > number and has_later_code(other, records)
+        ]
         if not shipped:
             return restored
         # That code runs too, and its commit also has the versions that were rolled back.

@@ -164,3 +164,7 @@ def test_the_volume_of_a_failed_deployment_is_prepared_again() -> None:
 
     assert not list(plan_exchanges(cluster.plan(changed), cluster.swarm, {}))
     assert list(plan_exchanges(cluster.plan(changed, unproven=frozenset({"shop_web"})), cluster.swarm, {}))
+
+    same = request({"web": service(image=image, **labelled())})
+    assert not list(plan_exchanges(cluster.plan(same), cluster.swarm, {}))
+    assert list(plan_exchanges(cluster.plan(same, unproven=frozenset({"shop_web"})), cluster.swarm, {}))

@@ -62,6 +62,11 @@ def role_of(services: Json, **release: Json) -> Role:
             {"own": own(environment={"URL": "jdbc:mysql://store/shop"}), "step": service(image="flyway")},
             id="a JDBC URL",
         ),
+        pytest.param({"own": own(environment={"DB_HOST": "store"}), "step": own()}, id="a host variable"),
+        pytest.param(
+            {"step": service(image="own:1", environment={"API_URL": "http://own:3000"})},
+            id="the migration shares a variable that names it",
+        ),
     ],
 )
 def test_a_service_that_waits_for_its_migration_is_an_application(changes: Json) -> None:
@@ -117,6 +122,19 @@ def test_a_one_off_without_a_server_shows_nothing() -> None:
 def test_a_service_that_is_migrated_stays_a_database() -> None:
     assert role_of(stack(migrate=service()), migrate=one_off("own")) is Role.DATABASE
 
+    index = stack(own=own(environment=URL), step=service(image="flyway"), migrate=service())
+    assert role_of(index, migrate=one_off("own")) is Role.DATABASE
+
+
+def test_a_database_that_now_names_a_server_directly_is_not_rolled_back() -> None:
+    shop = Shop()
+    direct = {"depends_on": {"step": "service_completed_successfully", "store": "service_started"}}
+    for version, release in ((1, RELEASE), (2, {**RELEASE, "own": direct})):
+        shop.release(stack(own=own(version), step=service(image="mc")), release=release, built=BUILT)
+    shop.exit("shop_step")
+    as_database(shop)
+    assert list(shop.roll_back().undecided) == ["shop_own"]
+
 
 def two_releases() -> Shop:
     shop = released(stack(1), stack(2), release=RELEASE, built=BUILT)
@@ -127,7 +145,13 @@ def two_releases() -> Shop:
 def as_database(shop: Shop, **changes: object) -> None:
     """Changes the record of the first release to what version 0.13.0 stored."""
     record = shop.history[0]
-    old = replace(record.services["shop_own"], role="DATABASE", is_application=False, **changes)
+    old = replace(
+        record.services["shop_own"],
+        role="DATABASE",
+        is_application=False,
+        depends_only_on_migration=None,
+        **changes,
+    )
     shop.history[0] = replace(record, services={**record.services, "shop_own": old})
 
 

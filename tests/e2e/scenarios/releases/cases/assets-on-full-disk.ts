@@ -39,6 +39,13 @@ export async function assetsOnFullDisk(stack: DirectStack): Promise<void> {
     );
     assert.match(await stack.fails(second, limit(stack)), /no space left on device/);
 
+    // The rest of the files would fit now, but not a second copy of them.
+    await stack.onHost(`truncate --size=-${2 * FREE_MIB}M ${VOLUMES}/filler`);
+    assert.match(
+      await stack.fails(second, limit(stack)),
+      /may have only a part of its files in \/www\/assets/,
+    );
+
     await stack.onHost(`rm ${VOLUMES}/filler`);
     await stack.deploy(second);
     const complete = `for i in $(seq ${FILES}); do wget -qO- 127.0.0.1:8000/assets/2-$i.js | wc -c; done | grep -cx 1048576`;

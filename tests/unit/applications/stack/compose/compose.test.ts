@@ -170,7 +170,7 @@ test.each([
 
 test.each([
   ["linux/arm64", "linux/arm64"],
-  // A new field would deploy every such stack again after an upgrade.
+  // Every droplet has this platform, so it is never the cause of a refusal.
   ["linux/amd64", undefined],
 ])("a manager learns of `platform: %s` as %s, for its refusal", (platform, sent) =>
   expect(read({ "compose.yaml": web(`platform: ${platform}`) }).release.web?.platform).toBe(sent),
