@@ -223,6 +223,46 @@ async function builtFromAnother(repository: Monorepo): Promise<void> {
   assert.equal(await repository.read("web", "/app/code"), "3");
 }
 
+async function builtWithKey(repository: Monorepo): Promise<void> {
+  await execa("ssh-keygen", [
+    "-q",
+    "-t",
+    "ed25519",
+    "-N",
+    "",
+    "-f",
+    path.join(repository.folder, "deploy-key"),
+  ]);
+  const services = { web: serviceOf("web", { ssh: ["deps=./deploy-key"] }) };
+  const steps = "COPY apps/web /app\nRUN --mount=type=ssh,id=deps,required test -S $SSH_AUTH_SOCK";
+  const { started } = await repository.release("Use a key", {
+    ".gitignore": "deploy-key*",
+    "compose.yaml": JSON.stringify({ services }),
+    "apps/web/Dockerfile": dockerfileOf(steps),
+  });
+  assert.deepEqual(started, ["web"]);
+}
+
+async function checkedOutWithoutContents(repository: Monorepo): Promise<void> {
+  const { folder, world } = repository;
+  const theme = save(path.join(world.dir, "theme"), { "site.css": "blue" });
+  gitIn(theme, "init");
+  commitAll(theme, "Start");
+  gitIn(folder, "-c", "protocol.file.allow=always", "submodule", "add", theme, "apps/web/theme");
+  await repository.release("Add a logo", {
+    ".gitattributes": "*.png filter=lfs",
+    "apps/web/logo.png": "logo",
+  });
+
+  gitIn(folder, "submodule", "deinit", "--all");
+  const pointer = `version https://git-lfs.github.com/spec/v1\noid sha256:${"0".repeat(64)}\nsize 4\n`;
+  const refusal = await failing("up", repository.release("As in CI", { "apps/web/logo.png": pointer }));
+  assert.match(refusal, /Git LFS pointers .*\(apps\/web\/logo.png\)[^]*submodules \(apps\/web\/theme\)/);
+
+  gitIn(folder, "submodule", "update", "--init", "--recursive");
+  hasChangedNothing(await repository.release("With the contents", { "apps/web/logo.png": "logo" }));
+}
+
 export const MONOREPO = ofItsOwnCluster(
   "monorepo: after an upgrade with a hold, each service is released by its own sources",
   world =>
@@ -235,5 +275,7 @@ export const MONOREPO = ofItsOwnCluster(
       await readsMoreThanItsDockerfile(repository);
       await patchedOnce(repository);
       await builtFromAnother(repository);
+      await builtWithKey(repository);
+      await checkedOutWithoutContents(repository);
     }),
 );
