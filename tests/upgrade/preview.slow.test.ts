@@ -38,6 +38,8 @@ const PROXY = ["ingress-stack-deploy", "ingress-stack-scripts"];
 const getsNewProxy = (title: string) => isBefore(versionOf(title), "0.13.0");
 /** It records that deployment in the state. */
 const PROXY_MOUNTS = "ingress-stack-mounts";
+/** A stack that builds images records their former hashes in the state. That Command runs nothing. */
+const recordsImages = ({ config }: KeptState) => JSON.stringify(config).includes("repository");
 /** It is updated in place, for its timeout and the PROXY protocol, and keeps its address. */
 const BALANCER = "LoadBalancer ingress";
 
@@ -119,7 +121,8 @@ describe.each(keptStates())("the cluster of %s", (title, kept) => {
     const deleted = [...gone, ...Object.values(others).flat()];
     expect(deleted.filter(one => runAtDeletion.includes(one))).toEqual([]);
     expect([...MADE, ...RUNS_AGAIN, ...RUNS_ANEW]).toEqual(expect.arrayContaining(create));
-    expect([...RUNS_AGAIN, ...RUNS_LATER, ...timers, BALANCER, PROXY_MOUNTS]).toEqual(
+    const records = recordsImages(kept) ? [PROXY_MOUNTS, "shop-stack-mounts"] : [PROXY_MOUNTS];
+    expect([...RUNS_AGAIN, ...RUNS_LATER, ...timers, BALANCER, ...records]).toEqual(
       expect.arrayContaining(update),
     );
     const lasting =
@@ -157,6 +160,7 @@ describe.each(RECENT_STATES)("the cluster of %s", (title, kept) => {
       /-\d-leave$/,
       /-stack-(scripts|remove-\w+)$/,
       ...(getsNewProxy(title) ? [/^ingress-stack-mounts$/] : []),
+      ...(recordsImages(kept) ? [/^shop-stack-mounts$/] : []),
     ).filter(name => !proxy.includes(name));
 
     expect(steps).toEqual({
