@@ -1,6 +1,6 @@
 /** Checks a stack's builds without Docker. */
 import { existsSync } from "node:fs";
-import { relative } from "node:path";
+import * as path from "node:path";
 
 import type { ValidationError } from "../../../common/errors";
 import type { Compose } from "../compose/compose";
@@ -61,7 +61,7 @@ function copiedCacheHazards(service: string, build: Build, { isRead }: ImageSour
   return build.options.flatMap(option => {
     const folder = /^--cache-to=(?:.*,)?dest=([^,]+)/.exec(option)?.[1];
     if (!folder || !isInside(folder, build.context)) return [];
-    const name = relative(build.context, folder);
+    const name = path.relative(build.context, folder);
     if (!isRead(name) || isIgnored(build, folder)) return [];
     return {
       rule: "copied-cache",
@@ -70,18 +70,19 @@ function copiedCacheHazards(service: string, build: Build, { isRead }: ImageSour
       isNewlyKnown: true,
       wasIn: () => existsSync(folder),
       path: `services.${service}.build.cache_to`,
-      reason: `writes to ${name}, which the next build would copy into the image. Add the line \`${lineFor(name)}\` at the end of ${relative(".", ignoreFileOf(build))}`,
+      reason: `writes to ${name}, which the next build would copy into the image. Add the line \`${lineFor(name)}\` at the end of ${path.relative(".", ignoreFileOf(build))}`,
     };
   });
 }
 
 /** Returns the validation error for an error in reading a build's files. Rethrows any other kind of error. */
 export function unreadableError(service: string, build: Build, error: unknown): ValidationError {
-  const path = `services.${service}.build`;
-  if (error instanceof InvalidPattern) return { path, reason: `${ignoreFileOf(build)}, ${error.message}` };
+  const at = `services.${service}.build`;
+  if (error instanceof InvalidPattern)
+    return { path: at, reason: `${ignoreFileOf(build)}, ${error.message}` };
 
   const { code, path: file } = error as NodeJS.ErrnoException;
   if (!code) throw error;
   const problem = code === "ENOENT" ? "does not exist" : `cannot be read (${code}); add it to .dockerignore`;
-  return { path, reason: `${file} ${problem}` };
+  return { path: at, reason: `${file} ${problem}` };
 }

@@ -260,7 +260,10 @@ function buildRunsOf(real: Compose, images: NamedImages["images"], settings: Bui
 
 /** Builds and pushes an image, unless its registry already has the image, and `redeploy` is unchanged. */
 async function push(run: BuildRun, parent: pulumi.Resource): Promise<void> {
-  if (!run.pulls && (await isPushed(run.image))) return run.onReuse();
+  if (!run.pulls && (await isPushed(run.image))) {
+    run.onReuse();
+    return;
+  }
 
   await runBuild(run, ["--push", `--tag=${run.image}`]);
   logMessage(

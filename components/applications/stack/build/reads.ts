@@ -121,7 +121,8 @@ type Arguments = Map<string, string | undefined>;
 function platformArguments({ platforms, args }: Build): Arguments {
   const [platform = "", ...others] = platforms;
   const [, architecture] = /^linux\/(amd64|arm64)$/.exec(platform) ?? [];
-  const values = architecture && others.length === 0 ? { TARGETOS: "linux", TARGETARCH: architecture } : {};
+  const values: Record<string, string> =
+    architecture && others.length === 0 ? { TARGETOS: "linux", TARGETARCH: architecture } : {};
   return new Map(Object.entries(values).map(([name, value]) => [name, args[name] ?? value]));
 }
 

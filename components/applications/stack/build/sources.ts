@@ -9,7 +9,7 @@ import { headAndTagsOf, readsHistory } from "./git-history";
 import { hashFiles } from "./hash";
 import type { Project } from "./owners";
 import { type ReadPath, type Reads, readsOf, WHOLE_CONTEXT } from "./reads";
-import { type IsRead, filesOf, select, type Selection } from "./selection";
+import { filesOf, type IsRead, select, type Selection } from "./selection";
 
 export interface ImageSources {
   readonly paths: readonly ReadPath[];

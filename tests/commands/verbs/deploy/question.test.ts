@@ -1,9 +1,9 @@
 /** Tests what `deploy` checks before and after its question, with a fake Pulumi CLI. team.slow.test.ts has the real CLI. */
-import { WHOLE_CONTEXT } from "../../../../components/applications/stack/build/reads";
 import { rmSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
 
 import * as prompts from "../../../../commands/common/prompt";
+import { WHOLE_CONTEXT } from "../../../../components/applications/stack/build/reads";
 import { RECORD_VARIABLE } from "../../../../components/common/run-record";
 import { commitAll, gitIn } from "../../../checkout";
 import { save } from "../../../unit/helpers/compose/folder";
