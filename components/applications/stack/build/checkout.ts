@@ -1,5 +1,4 @@
 /** Finds the sources whose contents a checkout lacks, as it does in CI without Git LFS or submodules. */
-import { createHash } from "node:crypto";
 import { existsSync, readdirSync } from "node:fs";
 import * as path from "node:path";
 
@@ -8,6 +7,7 @@ import type { Build } from "../compose/translate/builds";
 import type { Hazard } from "../hazard";
 import { briefly } from "../preview/brief";
 import { ignoreFileOf } from "./context";
+import { shortHash } from "./hash";
 import { dockerfileOf } from "./instructions";
 import type { ImageSources } from "./sources";
 
@@ -59,7 +59,7 @@ export function missingContentOf(build: Build, sources: ImageSources): MissingCo
 
   return KINDS.filter(({ fetches }) => !fetches.test(commands)).flatMap(kind => {
     const names = kind.find(build.context, sources);
-    const subject = createHash("sha256").update(names.join("\0")).digest("hex").slice(0, 16);
+    const subject = shortHash(names.join("\0"));
     return names.length > 0 ? { kind, names, subject } : [];
   });
 }

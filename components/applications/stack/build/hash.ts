@@ -24,6 +24,8 @@ const permissionsOf = (mode: number): number => mode & 0o7757;
 
 const sha256 = (text: string): string => hashOnce("sha256", text);
 
+export const shortHash = (text: string): string => sha256(text).slice(0, 16);
+
 /** Returns the hash that tags an image. `salt` changes with the stack's `redeploy`. */
 export function tagOf(build: Build, filesHash: string, salt: string): string {
   const { context, dockerfile, args, labels, target, platforms } = build;
@@ -31,7 +33,7 @@ export function tagOf(build: Build, filesHash: string, salt: string): string {
     "text" in dockerfile ? dockerfile.text : readFileSync(path.resolve(context, dockerfile.path), "utf8");
   const sorted = (values: object) => Object.entries(values).sort(([a], [b]) => (a < b ? -1 : 1));
   const inputs = [filesHash, text, sorted(args), sorted(labels), target, platforms, salt];
-  return sha256(JSON.stringify(inputs)).slice(0, 16);
+  return shortHash(JSON.stringify(inputs));
 }
 
 /**

@@ -96,8 +96,7 @@ export class SourceReader {
       const paths = [...further, ...reads.paths];
       const selection = select(other.context, all, paths);
       const entries = filesOf(selection);
-      const isCode = ({ name, owner }: Entry) => !owner && !composeNames.includes(name);
-      const code = entries.every(isCode) ? entries : entries.filter(isCode);
+      const code = entries.filter(({ name, owner }) => !owner && !composeNames.includes(name));
       return { other, paths, selection, entries, code, history: historyOf(other, reads, selection) };
     });
 

@@ -1,12 +1,10 @@
 /** Chooses the tag of each image that a stack builds. */
-import { createHash } from "node:crypto";
-
 import type { SavedImages, StackHistory } from "../../../last-state/stacks";
 import type { Build } from "../compose/translate/builds";
 import { baselineOf, hasImage, hasNeverBegun } from "../preview/snapshot";
 import { missingContentOf } from "./checkout";
 import { FormerHashes } from "./former-hashes";
-import { codeHashOf, sourceOf, tagOf } from "./hash";
+import { codeHashOf, shortHash, sourceOf, tagOf } from "./hash";
 import { BaseImages } from "./onbuild";
 import { readsOf } from "./reads";
 import type { ImageSources, SourceReader } from "./sources";
@@ -33,7 +31,7 @@ export function rebuildOf(redeploy: string, history: StackHistory): Rebuild {
   const lastSalt = before.build_salt ?? before.redeploy ?? "";
   if (redeploy === "" || redeploy === before.redeploy) return { salt: lastSalt, lastSalt, pulls: false };
 
-  const salt = createHash("sha256").update(`${lastSalt}\0${redeploy}`).digest("hex").slice(0, 16);
+  const salt = shortHash(`${lastSalt}\0${redeploy}`);
   return { salt, lastSalt, pulls: Object.keys(before.services).length > 0 };
 }
 

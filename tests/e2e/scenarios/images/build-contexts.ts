@@ -8,11 +8,12 @@ import * as fc from "fast-check";
 import { eachOf } from "../../../../commands/common/process";
 import { InvalidPattern } from "../../../../components/applications/stack/build/dockerignore";
 import { SourceReader } from "../../../../components/applications/stack/build/sources";
+import { buildOf } from "../../../unit/helpers/build";
 import { Outside } from "../../fixtures/outside";
 import { say } from "../../runner/make-world";
 import type { Scenario } from "../../runner/scenario";
 import { SEED } from "../../runner/seed";
-import { buildOf, buildWithBuildKit, listing } from "./buildkit";
+import { buildWithBuildKit, listing } from "./buildkit";
 
 const SAMPLE = { seed: SEED, numRuns: 300 };
 const DOCKERFILE = "FROM scratch\nCOPY . /\n";

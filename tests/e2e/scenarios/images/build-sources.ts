@@ -7,12 +7,13 @@ import * as fc from "fast-check";
 
 import { eachOf } from "../../../../commands/common/process";
 import { SourceReader } from "../../../../components/applications/stack/build/sources";
+import { buildOf } from "../../../unit/helpers/build";
 import { save } from "../../../unit/helpers/compose/folder";
 import { Outside } from "../../fixtures/outside";
 import { say } from "../../runner/make-world";
 import type { Scenario } from "../../runner/scenario";
 import { SEED } from "../../runner/seed";
-import { buildOf, buildWithBuildKit } from "./buildkit";
+import { buildWithBuildKit } from "./buildkit";
 
 const CASES = 300;
 

@@ -7,17 +7,6 @@ import { execa } from "execa";
 import type { Build } from "../../../../components/applications/stack/compose/translate/builds";
 import type { Outside } from "../../fixtures/outside";
 
-export const buildOf = (context: string, text: string, more: Partial<Build> = {}): Build => ({
-  context,
-  dockerfile: { text },
-  args: {},
-  labels: {},
-  platforms: ["linux/amd64"],
-  secrets: {},
-  options: [],
-  ...more,
-});
-
 /** Describes each entry below a folder, without the group's write bit. */
 export function listing(folder: string, below = ""): Map<string, string> {
   const entries = fs.readdirSync(path.join(folder, below)).flatMap((base): [string, string][] => {

@@ -5,22 +5,12 @@ import { readsOf } from "../../../../../components/applications/stack/build/read
 import { SourceReader } from "../../../../../components/applications/stack/build/sources";
 import type { Build } from "../../../../../components/applications/stack/compose/translate/builds";
 import { commitAll, gitIn } from "../../../../checkout";
+import { buildOf } from "../../../helpers/build";
 import { type Contents, inFolder, save } from "../../../helpers/compose/folder";
 
 const FILES = { "README.md": "", "api/a.js": "", "api/a.md": "", "web/a.js": "", "x y": "" };
 const ALL = Object.keys(FILES);
 const API = ["api/a.js", "api/a.md"];
-
-const buildOf = (context: string, text: string, more: Partial<Build> = {}): Build => ({
-  context,
-  dockerfile: { text },
-  args: {},
-  labels: {},
-  platforms: ["linux/amd64"],
-  secrets: {},
-  options: [],
-  ...more,
-});
 
 function sourcesOf(text: string, more: Partial<Build> = {}, links: Record<string, string> = {}) {
   return inFolder(FILES, context => {
