@@ -57,7 +57,7 @@ export function resultIn(stdout: string | undefined, what: ResultKind, command: 
   const result = findResult(stdout, what);
   if (result === undefined)
     throw new UserError(
-      `${command}: the host returned no ${what}. Something on the host, such as ~/.bashrc, aborts SSH commands or hides their output: fix that on the host, then run \`pulumi up --replace '**::${command}'\``,
+      `${command}: the host returned no ${what}. Something on the host, such as ~/.bashrc, aborts SSH commands or hides their output: fix that on the host, and in the image or \`cloudInit\` that it came from. Then run \`pulumi up --replace '**::${command}'\``,
     );
   return result;
 }

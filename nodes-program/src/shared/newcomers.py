@@ -40,8 +40,9 @@ def look_at_newcomers(pool: Pool, cluster: str, data_path_port: int) -> None:
             pool.name,
             f"does not reach: {';'.join(closed)}. The cloud firewall allows these ports, so a firewall on"
             " the host probably blocks them. Check 'ufw status' and 'nft list ruleset' on that host, and"
-            " open the ports. Then run 'pulumi up' again. If more than six hours have passed, first set"
-            " swarm.reconcile to another value",
+            " open the ports, also in the image or cloudInit that has set up that firewall. Then run"
+            " 'pulumi up' again. If more than six hours have passed, first set swarm.reconcile to another"
+            " value",
         )
 
 
