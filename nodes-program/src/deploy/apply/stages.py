@@ -11,7 +11,7 @@ from deploy.apply.failures import FailureDetector, Reason, ServiceFailure
 from deploy.apply.handover import Handover
 from deploy.apply.monitor import Health, Monitor
 from deploy.apply.report import Delay, delay_of
-from deploy.plan.operations import Action, Condition, Plan, Role, ServicePlan, with_dependencies
+from deploy.plan.operations import Action, Condition, Kind, Plan, Role, ServicePlan, with_dependencies
 from deploy.plan.pre_start import begun_hook_entry
 from model.health import NO_NODE_SECONDS
 from model.service import Lifecycle, State
@@ -47,6 +47,13 @@ class Stages:
         self.detector = FailureDetector(monitor, self.seconds)
         # The services that have not been sent yet.
         self.unsent = dict(plan.services)
+        # The jobs that get a new version. The timer may start a job as soon as it is sent, so they go last:
+        # after the one-offs and hooks, and after the servers, which may migrate when they start.
+        self.new_jobs = {
+            name
+            for name, service in plan.services.items()
+            if plan.kind is Kind.UP and service.spec.defines_job and service.action.changes_tasks
+        }
         self.background = background_services(plan, monitor)
         # By name: the handover for which an unsent background service is waiting.
         self.handovers: dict[str, Handover] = {}
@@ -130,7 +137,8 @@ class Stages:
         pending = sorted(self.pending() - held_back)
 
         # These services may be unhealthy only because they need a service that is not deployed yet.
-        early = set(pending) - self.blocking_dependencies() if self.unsent.keys() - held_back else set()
+        has_unsent_services = bool(self.unsent.keys() - held_back - self.new_jobs)
+        early = set(pending) - self.blocking_dependencies() if has_unsent_services else set()
         failures = self.detector.check_and_resume(self.client.console.say, pending, early)
         if not self.detector.is_late or not awaited:
             return failures
@@ -180,6 +188,8 @@ class Stages:
         def can_be_sent(service: ServicePlan) -> bool:
             """Returns whether a service's dependencies are ready, and no running task blocks it."""
             if self.is_blocked_by_one_off(service) or self.is_blocked_by_handover(service.name):
+                return False
+            if service.name in self.new_jobs and self.awaited(Goal.SITES) - self.new_jobs:
                 return False
             return all(
                 (name not in self.unsent or is_unchanged_in_stage(name)) and self.is_ready(name, service)
