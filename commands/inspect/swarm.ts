@@ -55,6 +55,7 @@ export interface JobStatus {
   /** The start of the last run that has ended, and why it has failed, if it has. */
   readonly lastRun: string;
   readonly error: string;
+  /** `unknown` if the job cannot be scheduled, and `waiting` while a late run waits for services. */
   readonly nextRun: string;
   /** The ID of the service of its newest run, while that service exists. */
   readonly service: string;

@@ -123,10 +123,12 @@ def writing_jobs(swarm: Swarm, histories: Sequence[tuple[Job, History]]) -> Iter
     for job, history in histories:
         if data := sorted(job.definition.spec.data):
             # A run also counts as failed if it was started, but its service is gone.
-            has_failed = bool(history.error or (history.started and not job.run))
+            has_failed = bool(history.error or (history.started and not job.run) or job.read_error)
             # Advancing the history to now shows whether a run is in progress or about to start.
             is_due = bool(history.advanced_to(job.triggers, swarm.now).started)
-            yield WritingJob(job.name, data, has_failed, is_due, bool(history.last_started))
+            # Without the history, the data must get its backup, but cannot count as complete.
+            has_run = bool(history.last_started or job.read_error)
+            yield WritingJob(job.name, data, has_failed, is_due, has_run)
 
 
 def publish_plan(who: str, bucket: Bucket, plan: BackupPlan) -> None:

@@ -4,7 +4,7 @@ from checks.jobs import removed_jobs
 from cli.dialog import COMMAND, Refusal, reply
 from client.inspect import inspect_swarm
 from client.parse import iso_time
-from jobs.runs import dismiss_run, jobs_with_histories, name_for
+from jobs.runs import Job, dismiss_run, jobs_with_histories, name_for
 from model.swarm import Swarm
 from shared.engine import Json
 
@@ -24,6 +24,8 @@ def dismiss(name: str) -> None:
         )
 
     job, history = jobs_by_name[name]
+    if job.read_error:
+        raise Refusal(f"the history of {name} could not be read: {job.read_error}. Run the command again")
     if history.error:
         dismiss_run(job, history.last_started)
     reply({"dismissed": iso_time(history.last_started) if history.error else ""})
@@ -38,7 +40,7 @@ def describe_jobs(swarm: Swarm) -> Json:
                 "isRunning": bool(history.started),
                 "lastRun": iso_time(history.last_started),
                 "error": history.error,
-                "nextRun": iso_time(next(job.triggers.after(swarm.now), 0)),
+                "nextRun": describe_next_run(job, swarm.now),
                 "service": job.run.id if job.run else "",
                 "log": name_for(job.name, "log"),
             }
@@ -49,3 +51,10 @@ def describe_jobs(swarm: Swarm) -> Json:
             for name, service in removed_jobs(COMMAND, swarm).items()
         ],
     }
+
+
+def describe_next_run(job: Job, now: float) -> str:
+    """Returns the time of a job's next run, a word if that time is not known, or "" for a manual job."""
+    if job.problem:
+        return "unknown"
+    return "waiting" if job.waiting_since else iso_time(next(job.triggers.after(now), 0))

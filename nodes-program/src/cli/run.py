@@ -124,27 +124,30 @@ def spec_for_one_more_run(spec: ServiceSpec) -> ServiceSpec:
 def run_job(name: str) -> None:
     """Starts a run of a job, streams its log to the CLI, and replies with its exit status."""
     job = job_of(inspect_jobs(COMMAND), name)
+    if job.problem and not job.triggers.manual:
+        raise Refusal(f"{name} was not run, because {job.problem.what}. {job.problem.fix}")
     if not job.triggers.manual:
         raise Refusal(f"{name} has `manual: false` in its `triggers`, so only its schedule starts it")
     if settled(job, time.time()).started and not ended_task(job.run):
         raise already_running_error(name)
 
     begin_changes()
-    finish_runs(COMMAND)
+    finish_runs(COMMAND, name)
     job = job_of(inspect_jobs(COMMAND), name)
     now = time.time()
     history = settled(job, now)
     # The schedule may have started a run meanwhile.
     if history.started:
         raise already_running_error(name)
-    start(COMMAND, job, replace(history, started=now))
+    # This run takes the place of a late run that is waiting.
+    start(COMMAND, job, replace(history, started=now, is_queued=False))
 
     def tasks() -> Optional[Sequence[Task]]:
         current = job_of(inspect_jobs(COMMAND), name)
         return current.run.tasks if current.run and current.history.started == now else None
 
     follow(name, tasks)
-    finish_runs(COMMAND)
+    finish_runs(COMMAND, name)
     history = job_of(inspect_jobs(COMMAND), name).history
     if history.last_started != now:
         raise Refusal(f"the run of {name} was removed before it ended")

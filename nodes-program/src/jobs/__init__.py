@@ -10,6 +10,8 @@ engine does not return with a service. A run starts only after a versioned updat
 managers cannot both start it. A fourth config names the failed run that the user has dismissed.
 LEGACY: it is no field of the history, which the timer of an earlier version must be able to read.
 
+A fault of one job must affect no other job, no alert and no command. See `Job.problem`.
+
 `run SERVICE COMMAND` uses such a copy too. Its RUN_LABEL is empty, because it belongs to no job.
 """
 

@@ -2,20 +2,22 @@
 
 import json
 from collections.abc import Iterator, Mapping
-from dataclasses import asdict, dataclass
+from contextlib import suppress
+from dataclasses import asdict, dataclass, replace
+from functools import cached_property
 from typing import Optional
 
 from client.inspect import list_objects
 from client.logs import log_tail
-from client.parse import parse_services
-from client.state import State, create_config, find_config, read_config, remove
+from client.parse import parse_services, parse_time
+from client.state import STATE_LABEL, State, create_config, find_config, read_config, remove
 from data.contents import record_outcome
+from jobs.triggers import JobProblem, read_triggers
 from model.hashing import hash_of
-from model.jobs import MISSED_SECONDS, History, Triggers
+from model.jobs import MISSED_SECONDS, History, Triggers, parse_stored
 from model.service import Lifecycle, Service, Task
 from model.swarm import Swarm
 from shared.engine import EngineError, ask
-from shared.progress import say
 from shared.service_labels import JOB_LABEL, LIFECYCLE_LABEL, LOGIN_LABEL, OWNER_LABEL, RUN_LABEL, STACK_LABEL
 
 # On the service of a run: its `History.started`.
@@ -31,18 +33,61 @@ class Job:
     definition: Service
     state: State
     run: Optional[Service]
+    # The engine's error, if it did not return the history. `state` is then empty.
+    read_error: str = ""
 
     @property
     def name(self) -> str:
         return self.definition.name
 
-    @property
+    @cached_property
     def triggers(self) -> Triggers:
-        return Triggers.of(self.definition.spec)
+        """The triggers, without a schedule that this manager cannot follow."""
+        return read_triggers(self.definition.spec)[0]
+
+    @cached_property
+    def problem(self) -> Optional[JobProblem]:
+        if self.read_error:
+            fix = "If the error remains, read `journalctl -u docker` on the leader"
+            return JobProblem(f"its history could not be read: {self.read_error}", fix)
+        return read_triggers(self.definition.spec)[1]
 
     @property
     def history(self) -> History:
-        return History(**self.state.value).with_schedule(self.triggers, self.definition.updated_at)
+        stored = self.stored_history() if self.state.config else History()
+        return stored.with_schedule(self.triggers, self.definition.updated_at)
+
+    @property
+    def written_at(self) -> float:
+        """When the history was last changed, or 0 if there is none."""
+        return parse_time(self.state.config["UpdatedAt"]) if self.state.config else 0
+
+    @property
+    def waiting_since(self) -> float:
+        """Since when a queued run has been waiting although no run is in progress, or else 0."""
+        return self.written_at if self.history.is_queued and not self.history.started else 0
+
+    def stored_history(self) -> History:
+        """Returns the stored history, or a substitute if it is damaged. The substitute repeats no run,
+        because each run begins with a write of the history."""
+        if "handled" in self.state.value:
+            with suppress(ValueError):
+                return parse_stored(History, self.state.value)
+
+        return History(
+            handled=self.written_at,
+            started=started_at(self.run) if self.run else 0,
+            last_started=self.written_at,
+            status=NO_STATUS,
+            error="its history was damaged, so the result is unknown",
+        )
+
+
+def started_at(run: Service) -> float:
+    try:
+        return float(run.spec.label(STARTED_LABEL))
+    except ValueError:
+        return run.updated_at
 
 
 def name_for(job: str, kind: str) -> str:
@@ -51,8 +96,22 @@ def name_for(job: str, kind: str) -> str:
 
 
 def stored_state_of(definition: Service, kind: str) -> State:
+    """Reads a job's `history` or `dismiss`. A value that is no JSON object counts as empty, so that the next
+    write replaces it."""
     name = name_for(definition.name, kind)
-    return State(name, find_config(name), {STACK_LABEL: definition.spec.stack, JOB_LABEL: definition.name})
+    state = State(name, find_config(name), {STACK_LABEL: definition.spec.stack, JOB_LABEL: definition.name})
+    if state.config is None or has_object(state):
+        return state
+
+    spec = {**state.config["Spec"], "Labels": {STATE_LABEL: "{}"}}
+    return replace(state, config={**state.config, "Spec": spec})
+
+
+def has_object(state: State) -> bool:
+    try:
+        return isinstance(state.value, dict)
+    except (ValueError, TypeError, KeyError):
+        return False
 
 
 def job_of(services: Mapping[str, Service], name: str) -> Job:
@@ -87,17 +146,23 @@ def outcome_of(task: Task) -> tuple[int, str]:
     return (0, "") if task.has_exited else (NO_STATUS, "it was stopped, because its node was drained or lost")
 
 
-def finish_runs(who: str) -> None:
-    """Saves the outcome and the log of each job run that has ended, and removes the run's service."""
+def finish_runs(who: str, job: str = "") -> None:
+    """Finishes the ended runs of one job, or of all jobs. Raises EngineError if a run's service remains."""
     services = inspect_jobs(who)
     for run in services.values():
-        if (name := run.spec.label(RUN_LABEL)) and (task := ended_task(run)):
-            record_outcome(who, name, run.spec.data, outcome_of(task)[0] == 0)
-            if name in services:
-                save_outcome(job_of(services, name), run, task)
-            else:
-                save_log(run, log_of(run, task.error))
-            remove("services", run.id)
+        if job in ("", run.spec.label(RUN_LABEL)):
+            finish_run(who, services, run)
+
+
+def finish_run(who: str, services: Mapping[str, Service], run: Service) -> None:
+    """If a service is a job's run that has ended, saves its outcome and its log, and removes the service."""
+    if (name := run.spec.label(RUN_LABEL)) and (task := ended_task(run)):
+        record_outcome(who, name, run.spec.data, outcome_of(task)[0] == 0)
+        if name in services:
+            save_outcome(job_of(services, name), run, task)
+        else:
+            save_log(run, log_of(run, task.error))
+        remove("services", run.id)
 
 
 def save_outcome(job: Job, run: Service, task: Task) -> None:
@@ -167,38 +232,14 @@ def settled(job: Job, now: float) -> History:
     return history
 
 
-def run_due_jobs(who: str, now: float) -> None:
-    """Records the runs that have ended, and starts each job whose scheduled time has come."""
-    finish_runs(who)
-    services = inspect_jobs(who)
-    for name in (name for name, service in services.items() if service.spec.defines_job):
-        try:
-            job = job_of(services, name)
-            previous_history = settled(job, now)
-            # `started` is the start time of the run in progress. `settled` clears it if the run's service is
-            # gone, which counts as a failure.
-            if job.history.started and not previous_history.started:
-                record_outcome(who, name, job.definition.spec.data, False)
-
-            # Advance the schedule to now. A new start time means that a run is due.
-            history = previous_history.advanced_to(job.triggers, now)
-            if history.started == previous_history.started:
-                job.state.write(asdict(history))
-                # Somebody may remove the service of a run that is stuck, and with it the log.
-                if job.run and history.started and job.triggers.stuck_at(history.started) < now:
-                    save_log(job.run, log_of(job.run))
-            else:
-                start(who, job, history)
-                say(who, f"started {name}")
-        except EngineError as error:
-            say(who, f"error: {name} was not started: {error}")
-
-
 def jobs_with_histories(swarm: Swarm) -> Iterator[tuple[Job, History]]:
     """Yields each job of the swarm with its history. A history includes the end of a run that the timer has
-    not recorded yet."""
+    not recorded yet. A job with a `problem` is yielded too."""
     for name, service in sorted(swarm.services.items()):
         if service.spec.defines_job:
-            job = job_of(swarm.services, name)
+            try:
+                job = job_of(swarm.services, name)
+            except EngineError as error:
+                job = Job(service, State("", None), swarm.services.get(name_for(name, "run")), str(error))
             task = ended_task(job.run) if job.history.started else None
             yield job, job.history.ended(*outcome_of(task)) if task else settled(job, swarm.now)

@@ -2,8 +2,9 @@
 
 import json
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from dataclasses import asdict, dataclass, replace
 from itertools import islice, takewhile
+from typing import TypeVar
 
 from model.cron import due_times
 from model.spec import ServiceSpec
@@ -14,6 +15,25 @@ MISSED_SECONDS = 90
 # A daily run that takes this long is reported, which leaves time to stop it before the next is due.
 STUCK_SECONDS = 20 * 3600
 DAY_SECONDS = 86400
+# A later Unix time is damaged. Python cannot calculate with dates after the year 9999.
+LATEST_TIME = 10**11
+
+Stored = TypeVar("Stored", "Triggers", "History")
+
+
+def parse_stored(kind: type[Stored], values: object) -> Stored:
+    """Builds triggers or a history from stored JSON. Raises ValueError if the JSON is damaged. Ignores
+    unknown fields, which a later version may have written."""
+    if not isinstance(values, dict):
+        raise ValueError("the value is not an object")
+
+    defaults = asdict(kind())
+    known = {key: value for key, value in values.items() if key in defaults}
+    for key, value in known.items():
+        is_number = isinstance(value, (int, float)) and 0 <= value < LATEST_TIME
+        if not (isinstance(value, str) if isinstance(defaults[key], str) else is_number):
+            raise ValueError(f"{key} is invalid")
+    return kind(**known)
 
 
 @dataclass(frozen=True)
@@ -26,7 +46,7 @@ class Triggers:
 
     @staticmethod
     def of(spec: ServiceSpec) -> "Triggers":
-        return Triggers(**json.loads(spec.label(JOB_LABEL)))
+        return parse_stored(Triggers, json.loads(spec.label(JOB_LABEL)))
 
     @property
     def schedule(self) -> str:
@@ -52,6 +72,7 @@ class History:
     schedule: str = ""
     # All due times up to this one have been started, queued or skipped.
     handled: float = 0
+    # Whether a run waits for the run in progress, or is late and waits for services.
     is_queued: bool = False
     # When the run in progress was started; 0 if there is none.
     started: float = 0

@@ -3,38 +3,44 @@
 import json
 from collections.abc import Mapping
 from dataclasses import replace
-from zoneinfo import ZoneInfoNotFoundError
 
 from client.inspect import list_of_stack
 from client.state import create_config, find_config, remove
 from client.timers import timer_of
 from deploy.apply.client import StackClient
 from deploy.model.logins import auth_header
-from deploy.plan.operations import Plan
-from model.cron import zone_of
+from deploy.plan.operations import Plan, PlanWarning
+from jobs.triggers import read_triggers
 from model.hashing import hash_of
-from model.jobs import Triggers
 from model.service import Service
+from model.swarm import Swarm
 from shared.service_labels import JOB_LABEL, LOGIN_LABEL, STACK_LABEL
 from shared.swarm import labels_of
 
 
 def job_refusals(plan: Plan) -> list[str]:
     """Returns the reasons why this manager cannot schedule the plan's jobs."""
-    refusals = []
-    for spec in (service.spec for service in plan.services.values() if service.spec.defines_job):
-        if not timer_of("minute").exists():
-            return ["jobs: the managers have no timer yet. Update the cluster's project, and deploy it"]
-        zone = Triggers.of(spec).timezone
-        try:
-            zone_of(zone)
-        except ZoneInfoNotFoundError:
-            refusals.append(
-                f"{spec.name}: the manager does not know the `timezone` {zone}. Choose a name that"
-                " `timedatectl list-timezones` shows on a manager, such as Europe/Kyiv. A former name, such"
-                " as Europe/Kiev or US/Eastern, needs the package tzdata-legacy on the managers"
-            )
-    return refusals
+    return list(with_job_problems(replace(plan, refusals=()), Swarm([], {}), is_recovery=False).refusals)
+
+
+def with_job_problems(plan: Plan, swarm: Swarm, is_recovery: bool) -> Plan:
+    """Returns the plan with the reasons why this manager cannot schedule its jobs. A job that has had its
+    problem before gets only a warning, so that it blocks neither a hotfix nor a recovery."""
+    jobs = [service.spec for service in plan.services.values() if service.spec.defines_job]
+    refusals = list(plan.refusals)
+    warnings = list(plan.warnings)
+    if jobs and not timer_of("minute").exists():
+        refusals.append("jobs: the managers have no timer yet. Update the cluster's project, and deploy it")
+
+    for spec in jobs:
+        if problem := read_triggers(spec)[1]:
+            running = swarm.services.get(spec.name)
+            text = f"{spec.name} cannot be scheduled, because {problem.what}. {problem.fix}"
+            if is_recovery or (running and read_triggers(running.spec)[1] == problem):
+                warnings.append(PlanWarning(text))
+            else:
+                refusals.append(text)
+    return replace(plan, refusals=refusals, warnings=warnings)
 
 
 def store_job_logins(client: StackClient, plan: Plan, salt: str) -> Plan:

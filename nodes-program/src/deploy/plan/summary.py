@@ -6,7 +6,9 @@ from collections.abc import Iterator
 from deploy.plan.operations import Action, Plan, ServicePlan
 from model.jobs import Triggers
 from model.service import Lifecycle
+from model.spec import ServiceSpec
 from model.swarm import Swarm
+from shared.service_labels import JOB_LABEL
 
 
 def summarize(plan: Plan, swarm: Swarm) -> Iterator[str]:
@@ -48,10 +50,21 @@ def changed_triggers(plan: Plan, swarm: Swarm) -> Iterator[str]:
     for name, service in plan.services.items():
         running = swarm.services.get(name)
         if running and running.spec.defines_job and service.spec.defines_job:
+            # A rollback keeps the running label, even if it is damaged.
+            if service.spec.label(JOB_LABEL) == running.spec.label(JOB_LABEL):
+                continue
             triggers = Triggers.of(service.spec)
-            if triggers != Triggers.of(running.spec):
+            if not has_triggers(running.spec, triggers):
                 when = f"at {triggers.schedule}" if triggers.cron else "only manually"
                 yield f"change the triggers of {name}, which then runs {when}"
+
+
+def has_triggers(spec: ServiceSpec, triggers: Triggers) -> bool:
+    try:
+        return Triggers.of(spec) == triggers
+    except ValueError:
+        # The deployment replaces the damaged label.
+        return False
 
 
 def verb_of(service: ServicePlan) -> str:

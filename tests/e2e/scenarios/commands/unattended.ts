@@ -20,6 +20,7 @@ import { say } from "../../runner/make-world";
 import { inLongGate, ofItsOwnCluster, type Scenario } from "../../runner/scenario";
 import type { World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
+import { JOB_CASES } from "./job-cases";
 
 const job = (script: string, triggers: object, more: object = {}) => ({
   image: "lab/workload:1",
@@ -34,6 +35,7 @@ export const UNATTENDED: readonly Scenario[] = [
     "jobs: no due time starts twice, through releases and the loss of managers, and maintenance gives no alert",
     world => withHeartbeat(world, (url, pings) => jobs(world, url, pings)),
   ),
+  JOB_CASES,
   inLongGate(
     ofItsOwnCluster("alerts: each problem is reported within minutes, and hides no other", world =>
       Storage.with(world, storage =>
