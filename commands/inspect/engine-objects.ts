@@ -55,6 +55,8 @@ export interface EngineService {
     readonly Labels?: Readonly<Record<string, string>> | null;
     readonly TaskTemplate?: {
       readonly ContainerSpec?: { readonly Image?: string };
+      /** A limit of 0 is no limit. */
+      readonly Resources?: { readonly Limits?: { readonly MemoryBytes?: number } };
       /** The condition under which Swarm restarts an exited task. @default "any" */
       readonly RestartPolicy?: { readonly Condition?: "any" | "on-failure" | "none" };
     };

@@ -10,6 +10,7 @@ import { HostError, type Ssh } from "../remote/ssh";
 import { parseEngineInfo, quotable } from "./engine-info";
 import type { EngineInfo } from "./engine-objects";
 import { parseTaskSockets, type TaskView } from "./listeners";
+import { type MemoryKill, parseMemoryKills } from "./memory-kills";
 import { parseUsage, type Usage } from "./usage";
 
 const SCRIPT = [
@@ -75,8 +76,8 @@ export interface HostView {
   readonly problems: readonly HostProblem[];
   /** What a file system that Docker needs has run out of. */
   readonly fullDisk?: "space" | "inodes";
-  /** The IDs of the containers in which the kernel has killed a process for lack of memory. */
-  readonly outOfMemory: readonly string[];
+  /** The containers in which the kernel has killed a process for lack of memory. */
+  readonly outOfMemory: readonly MemoryKill[];
   /** The total and the available memory. */
   readonly memory: Share;
   /** The containers of the tasks on this host. */
@@ -160,7 +161,7 @@ export async function inspectHost(ssh: Ssh, name: string): Promise<HostView> {
       ([, kind, what = "", todo = ""]) => ({ kind, about: name, what, todo }),
     ),
     fullDisk: (text("full-disk") || undefined) as HostView["fullDisk"],
-    outOfMemory: rows("out-of-memory").flat(),
+    outOfMemory: parseMemoryKills(printed),
     memory: share("memory"),
     tasks: parseTaskSockets(fields.get("tasks") ?? ""),
     usage: parseUsage(printed),

@@ -20,10 +20,20 @@ block_volumes() {
   done
 }
 
-# Prints a line for each task's container: its ID, its service's ID, its PID or 0, and whether it has run out of memory.
+# Prints a line for each task's container: its ID, its service's ID, its PID or 0, whether it has run out of memory, its
+# memory limit or 0, the time of its end, and its service's name.
 task_containers() {
   timeout 25 docker ps --quiet --all --filter label=com.docker.swarm.task.id |
-    xargs -r timeout 25 docker inspect --format '{{.Id}} {{index .Config.Labels "com.docker.swarm.service.id"}} {{.State.Pid}} {{.State.OOMKilled}}'
+    xargs -r timeout 25 docker inspect --format '{{.Id}} {{index .Config.Labels "com.docker.swarm.service.id"}} {{.State.Pid}} {{.State.OOMKilled}} {{.HostConfig.Memory}} {{.State.FinishedAt}} {{index .Config.Labels "com.docker.swarm.service.name"}}'
+}
+
+# print_memory_kills CONTAINERS: prints each container that has run out of memory, and the kernel's reports about them.
+print_memory_kills() {
+  local killed
+  killed=$(awk '$4 == "true"' <<<"$1")
+  [ -n "$killed" ] || return 0
+  awk '{ print "out-of-memory\t" $0 }' <<<"$killed"
+  timeout 5 dmesg 2>/dev/null | grep -a -F "$(cut -d ' ' -f 1 <<<"$killed")" | sed -n 's/.*oom-kill:/oom-kill\t/p'
 }
 
 # Prints the service ID and the listening sockets of each container on stdin. In /proc/net, listening TCP sockets have the
@@ -91,7 +101,7 @@ print_host() {
   print_field mounts "$(block_volumes | tr '\n' ';')"
   disk_problems "$NODE" "$root"
   print_field full-disk "$(full_disk "$root")"
-  print_field out-of-memory "$(echo "$2" | awk '$4 == "true" { printf "%s;", $1 }')"
+  print_memory_kills "$2"
   print_field memory "$(sed -n 's/^Mem\(Total\|Available\): *\([0-9]*\).*/\2/p' /proc/meminfo | tr '\n' ' ')"
   print_field tasks "$(echo "$2" | listeners 2>/dev/null)"
   if [ -n "$1" ] && volume_inventory; then print_field volumes listed; fi

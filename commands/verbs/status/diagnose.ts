@@ -10,10 +10,11 @@ import { consequencesOf, overlayProblems, withConsequences } from "./consequence
 import { Evidence } from "./evidence";
 import { diskProblems, hostProblems, refusalOf } from "./hosts";
 import { outdatedTokenNotes } from "./join-tokens";
+import { killedProcessProblems } from "./memory";
 import { nodeProblem } from "./nodes";
 import { sshOutageProblems } from "./outages";
 import { outageProblem, withSafeRestarts } from "./quorum";
-import { failedCheckProblems, killedProcessProblems, missingStackProblems } from "./services";
+import { failedCheckProblems, missingStackProblems } from "./services";
 import { leftoverProblems, undeclaredNodeNotes, undeclaredNodeProblems } from "./undeclared-nodes";
 
 /** The problems of a cluster, and the notes that do not make the cluster unhealthy. */
@@ -63,7 +64,7 @@ export function diagnoseCluster(
       const failure = nodeFailures.find(({ about }) => about === name);
       return [...(failure ? [failure] : []), ...furtherProblems(evidence, name, failure, now)];
     }),
-    ...(swarm ? checkedProblems(evidence, { ...swarm, violations: violations ?? [] }, failures) : []),
+    ...(swarm ? checkedProblems(evidence, { ...swarm, violations: violations ?? [] }, failures, now) : []),
   ].map(problem => {
     const isFirstFailure = failures.find(({ about }) => about === problem.about) === problem;
     return isFirstFailure ? withConsequences(problem, consequences) : problem;
@@ -164,7 +165,7 @@ function furtherProblems(
 }
 
 /** Returns the problems of the swarm's list of nodes, its networks, services, data and releases. */
-function checkedProblems(evidence: Evidence, swarm: SwarmView, failures: readonly Finding[]): Finding[] {
+function checkedProblems(evidence: Evidence, swarm: SwarmView, failures: readonly Finding[], now: Date): Finding[] {
   const { cluster, inspection, account } = evidence;
   const leaderId = swarm.nodes.find(({ ManagerStatus }) => ManagerStatus?.Leader)?.ID;
   const leader = cluster.nodes.find(({ nodeId }) => nodeId === leaderId)?.name;
@@ -185,6 +186,7 @@ function checkedProblems(evidence: Evidence, swarm: SwarmView, failures: readonl
     ...failedCheckProblems(
       swarm.violations.filter(({ rule }) => rule !== "quorum"),
       inspection,
+      now,
     ),
     ...killedProcessProblems(swarm, inspection),
     ...(swarm.anonymous?.problems ?? []),

@@ -18,6 +18,7 @@ import type { AccountView } from "./account-view";
 import { unexplainedUrls } from "./consequences";
 import { diskUsageOf, inventoriesOf } from "./data";
 import { diagnoseCluster } from "./diagnose";
+import { killedContainerWarnings } from "./memory";
 import type { PortStatus, ReachabilityProblem } from "./ports";
 import { urlProblems, urlTable } from "./urls";
 
@@ -73,6 +74,8 @@ export interface StatusReport {
   readonly files: FilesView;
   /** Services whose replicas all run on one node, although another node has room. They do not affect `healthy`. */
   readonly placement: readonly Problem[];
+  /** Containers that have recently ended after they ran out of memory. They do not affect `healthy`. */
+  readonly killedContainers: readonly Problem[];
   /** One line for each signing key that others know. They do not affect `healthy`. */
   readonly sampleKeys: readonly string[];
   readonly raft?: Raft;
@@ -126,6 +129,7 @@ export function buildReport(
     anonymous: swarm?.anonymous?.volumes ?? [],
     files: swarm?.files ?? { warnings: [], unchecked: [] },
     placement: swarm?.placement ?? [],
+    killedContainers: killedContainerWarnings(inspection, now),
     sampleKeys: cluster.sampleKeys ?? [],
     ...(swarm
       ? {
@@ -216,7 +220,7 @@ function nodeStatus(
 
 /** Formats the report as text: a summary, tables of the nodes and the services, and each problem with its fix. */
 export function formatReport(report: StatusReport, now = new Date()): string {
-  const { nodes, findings, files, placement, sampleKeys, maintenancePages = [] } = report;
+  const { nodes, findings, files, placement, killedContainers, sampleKeys, maintenancePages = [] } = report;
   const engines = [...new Set(nodes.flatMap(({ engine }) => engine ?? []))].sort();
   const runtimes = new Set(nodes.flatMap(({ containerd }) => (containerd ? [containerd] : [])));
   const rows = nodes.map(node => [
@@ -231,7 +235,7 @@ export function formatReport(report: StatusReport, now = new Date()): string {
   ]);
 
   const notes = reachabilityProblems(report).filter(({ mayBeMeant }) => mayBeMeant);
-  const hasWarnings = [notes, files.warnings, placement, sampleKeys, maintenancePages].some(
+  const hasWarnings = [notes, files.warnings, placement, killedContainers, sampleKeys, maintenancePages].some(
     list => list.length > 0,
   );
   const nothingIsWrong = `Nothing ${hasWarnings ? "else " : ""}is wrong`;
@@ -267,6 +271,7 @@ export function formatReport(report: StatusReport, now = new Date()): string {
       ? ["Warning: files can be lost.", ...files.warnings.map(paragraphOf), ""]
       : []),
     ...(placement.length > 0 ? ["Warning: replicas share a node.", ...placement.map(paragraphOf), ""] : []),
+    ...(killedContainers.length > 0 ? ["Warning: memory has run out.", ...killedContainers.map(paragraphOf), ""] : []),
     ...(notes.length > 0 ? ["If a site does not answer:", ...notes.map(paragraphOf), ""] : []),
     ...maintenancePages.flatMap(stack => [`Warning: ${pageIsOn(stack)}.`, ""]),
     ...(findings.length === 0

@@ -8,47 +8,11 @@ import type { SwarmProblem, SwarmView } from "../../inspect/swarm";
 import type { Cluster } from "../../pulumi/cluster";
 import { clusterOf, componentOf } from "../../pulumi/current-cluster";
 import type { Stack } from "../../pulumi/state";
+import { withMemoryCause } from "./memory";
 
-const MEMORY_ADVICE = "Raise the service's memory limit or the node's `size`, or look for a leak";
-
-/**
- * Returns the problems that the manager has found, except unavailable nodes. If a failed container ran out of
- * memory, adds that cause.
- */
-export function failedCheckProblems(violations: readonly SwarmProblem[], { hosts }: ClusterView): Problem[] {
-  return violations
-    .filter(({ nodeId }) => !nodeId)
-    .map(({ about, what, todo, containers = [] }) => {
-      const [node] =
-        [...hosts].find(
-          ([, host]) => "view" in host && host.view.outOfMemory.some(id => containers.includes(id)),
-        ) ?? [];
-      if (node === undefined) return { about, what, todo };
-
-      return {
-        about,
-        what: `${what}. A container ran out of memory on ${node}`,
-        todo: `${MEMORY_ADVICE}. ${todo}`,
-      };
-    });
-}
-
-/** Finds the running tasks that have lost a process, such as a worker of gunicorn, for lack of memory. */
-export function killedProcessProblems({ services, tasks }: SwarmView, { hosts }: ClusterView): Problem[] {
-  return [...hosts].flatMap(([node, host]) => {
-    const containers = "view" in host ? host.view.outOfMemory : [];
-    const affected = tasks
-      .filter(({ Status }) => Status.State === "running")
-      .filter(({ Status }) => containers.includes(Status.ContainerStatus?.ContainerID ?? ""));
-
-    return services
-      .filter(({ ID }) => affected.some(({ ServiceID }) => ServiceID === ID))
-      .map(({ Spec: { Name } }) => ({
-        about: Name,
-        what: `the service ${Name} runs, but one of its processes ran out of memory on ${node} and was killed`,
-        todo: `${MEMORY_ADVICE}. \`digitalocean-swarm restart ${Name}\` replaces its tasks, which clears this problem`,
-      }));
-  });
+/** Returns the problems that the manager has found, except unavailable nodes. */
+export function failedCheckProblems(violations: readonly SwarmProblem[], inspection: ClusterView, now: Date): Problem[] {
+  return violations.filter(({ nodeId }) => !nodeId).map(problem => withMemoryCause(problem, inspection, now));
 }
 
 /** Reads the cluster from a Pulumi stack, and adds the Docker stacks that are deployed to it. */

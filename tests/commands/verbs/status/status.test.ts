@@ -126,42 +126,6 @@ test.each([
     /restart docker/,
   ],
   [
-    "a failing service whose host knows the reason",
-    found(
-      {
-        violations: [
-          {
-            about: "api",
-            what: "api keeps failing",
-            todo: "See `docker service ps`",
-            containers: ["c0ffee"],
-          },
-        ],
-      },
-      { "web-0": { ...HOST, outOfMemory: ["other"] }, "web-1": { ...HOST, outOfMemory: ["c0ffee"] } },
-    ),
-    "api",
-    /^api keeps failing. A container ran out of memory on web-1$/,
-    /service ps/,
-  ],
-  [
-    "a running task that has lost a process",
-    found(
-      {
-        services: [service("api")],
-        tasks: [
-          task("api", "running", {
-            Status: { State: "running", ContainerStatus: { ContainerID: "c0ffee" } },
-          }),
-        ],
-      },
-      { "web-1": { ...HOST, outOfMemory: ["c0ffee"] } },
-    ),
-    "api",
-    /^the service api runs, but one of its processes ran out of memory on web-1/,
-    /restart api/,
-  ],
-  [
     "a control endpoint that leads nowhere",
     { ...found(), controlError: "Connection refused" },
     "swarm",

@@ -47,9 +47,12 @@ if [[ $request == *check_tasks* ]]; then
 fi
 cat "$DIR/$HOST/status" || { echo "manager: error: the swarm has no leader" >&2; exit 1; }`,
   sysctl: "echo 1",
+  dmesg: `cat "$DIR/$HOST/dmesg"`,
   iptables: `if [[ $* == *nat* ]]; then cat "$DIR/$HOST/nat"; else cat "$DIR/$HOST/filter"; fi`,
   docker: `
 case "$1 $2" in
+"ps --quiet") cut -d " " -f 1 "$DIR/$HOST/containers" ;;
+"inspect --format") cat "$DIR/$HOST/containers" ;;
 "info --format") cat "$DIR/$HOST/state" ;;
 "swarm unlock") read -r key; [ "$key" = "$(cat "$DIR/key")" ] && printf active >"$DIR/$HOST/state" || ! echo invalid key >&2 ;;
 "swarm unlock-key") cat "$DIR/$HOST/current-key" ;;
@@ -272,6 +275,33 @@ test.each([
   const { findings, unchecked } = await status();
   const texts = [...findings.map(({ what }) => what), ...unchecked];
   expect(texts.filter(text => text.includes("rules")).join()).toMatch(expected);
+});
+
+/** Returns the kernel's report of a kill in a container. @param scope - What had no memory left. */
+const oomKill = (container: string, scope: string) =>
+  `[ 812.345678] oom-kill:constraint=CONSTRAINT_X,nodemask=(null),cpuset=docker-${container}.scope,mems_allowed=0,${scope},task_memcg=/system.slice/docker-${container}.scope,task=node,pid=7,uid=0\n`;
+const OWN_LIMIT = "oom_memcg=/system.slice/docker-c0ffee.scope";
+
+test.each([
+  ["its own limit", 2 ** 28, oomKill("c0ffee", OWN_LIMIT), /The container had reached its memory limit of 256.0 MiB$/],
+  ["the node", 2 ** 28, oomKill("c0ffee", "global_oom"), /\. The node had no memory left$/],
+  ["the limit of all containers", 2 ** 28, oomKill("c0ffee", "oom_memcg=/system.slice"), /\. The node had no/],
+  ["the node, at the last kill", 2 ** 28, oomKill("c0ffee", OWN_LIMIT) + oomKill("c0ffee", "global_oom"), /\. The node had no/],
+  ["unknown, if the log has only another container", 2 ** 28, oomKill("decade", "global_oom"), /does not say whether/],
+  ["unknown, if the log cannot be read", 2 ** 28, undefined, /does not say whether/],
+  ["the node, if the container has no limit", 0, undefined, /\. The node had no memory left$/],
+])("the cause of a killed container is %s", async (_, limit, log, cause) => {
+  cluster(SWARM);
+  const ended = new Date().toISOString().slice(0, 19);
+  fake.write(
+    "web-0/containers",
+    `c0ffee s1 0 true ${limit} ${ended}.123456789Z shop_api\nfacade s2 0 false 0 ${ended}Z shop_web\n`,
+  );
+  if (log) fake.write("web-0/dmesg", log);
+
+  const { killedContainers } = await status();
+  expect(killedContainers.map(({ what }) => what)).toEqual([expect.stringMatching(cause)]);
+  expect(killedContainers[0]?.what).toContain(`shop_api ran out of memory on web-0, and ended at ${ended}Z`);
 });
 
 test("if the control endpoint leads to no manager, the next one is queried", async () => {
