@@ -35,6 +35,8 @@ interface Item {
 interface Effects {
   /** Their other data, which is not restored. */
   readonly staying: readonly string[];
+  /** The restored data that may belong to a database. */
+  readonly databaseData: readonly string[];
   readonly oneOffs: readonly string[];
   readonly withPreStart: readonly string[];
 }
@@ -218,6 +220,8 @@ class Restore {
       await this.restoreAbsentData(missing, awaited, contents);
     });
     reportMigrations(session, effects);
+    // The swarm may not have the service that waits for data yet, so any such data may be a database's.
+    reportOldPasswords(session, names.filter(name => effects.databaseData.includes(name) || awaited.includes(name)));
   }
 
   /** Returns the message of an error that has kept these items from being restored. */
@@ -391,5 +395,13 @@ function reportMigrations({ report }: Session, { oneOffs, withPreStart }: Effect
         "If the backup is older than your last migration, run that migration again. A deployment does not repeat these commands:",
         ...commands,
       ].join("\n  "),
+    );
+}
+
+/** A database keeps its passwords in its data, but its clients get theirs from the stack. */
+function reportOldPasswords({ report }: Session, databaseData: readonly string[]): void {
+  if (databaseData.length > 0)
+    report(
+      `If you have changed a database's password since the backup of ${databaseData.join(", ")}, the restored database may have the old password, and refuse its clients. Then enter the current password in the database again: see "A database password" in docs/recipes.md`,
     );
 }

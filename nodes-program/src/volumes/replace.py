@@ -13,6 +13,7 @@ from client.state import remove
 from data.abandoned import unmark_copies
 from data.inventory import Inventory, take_inventory
 from data.pins import pin_services
+from deploy.plan.databases import may_be_database, may_be_database_in_release
 from model.lease import Lease
 from model.mounts import is_inside, is_path, overlaps
 from model.service import Lifecycle, Service
@@ -21,7 +22,7 @@ from model.volume_templates import template_of
 from nodes import NodeError
 from release.attempt import is_rejected
 from release.history import read_releases
-from release.record import pre_start_of
+from release.record import ReleaseRecord, pre_start_of
 from shared.engine import Json
 from shared.progress import retry
 from shared.service_labels import PRE_START_LABEL
@@ -146,7 +147,7 @@ def check_downloads(swarm: Swarm, downloads: Sequence[Json]) -> None:
 
 def check(names: Sequence[str], places: Places, downloads: Sequence[Json]) -> None:
     """Refuses a restore that is bound to fail. Otherwise sends the CLI the related data that is not restored,
-    and the one-offs and `pre_start` hooks of the affected stacks.
+    the data of possible databases, and the one-offs and `pre_start` hooks of the affected stacks.
 
     names: all data to restore.
     places: the data whose existing files are replaced, by hostname.
@@ -159,8 +160,8 @@ def check(names: Sequence[str], places: Places, downloads: Sequence[Json]) -> No
     writers = {service.name: service for name in names for service in swarm.writers(name)}.values()
     stacks = {service.spec.stack for service in writers if not service.spec.defines_job} - {""}
     services = [service for _, service in sorted(swarm.services.items()) if service.spec.stack in stacks]
+    live_releases = [record for stack in stacks for record in read_releases(COMMAND, stack)[-1:]]
     # After a rollback, deployments skip some one-offs.
-    live_releases = (record for stack in stacks for record in read_releases(COMMAND, stack)[-1:])
     held_one_offs = {one_off for record in live_releases for one_off in record.hold.steps}
 
     # The data that the same services write to, or that is inside a replaced path.
@@ -175,6 +176,11 @@ def check(names: Sequence[str], places: Places, downloads: Sequence[Json]) -> No
     reply(
         {
             "staying": sorted(related_data - set(names)),
+            "databaseData": [
+                name
+                for name in names
+                if any(may_be_live_database(service, live_releases) for service in swarm.writers(name))
+            ],
             "oneOffs": [
                 service.name
                 for service in services
@@ -187,6 +193,14 @@ def check(names: Sequence[str], places: Places, downloads: Sequence[Json]) -> No
             ],
         }
     )
+
+
+def may_be_live_database(service: Service, live_releases: Sequence[ReleaseRecord]) -> bool:
+    """Returns whether a service may be a database. Without a release, only the service's spec is known."""
+    for release in live_releases:
+        if record := release.services.get(service.name):
+            return may_be_database_in_release(service.spec, record)
+    return may_be_database(service.spec, is_built=False, is_application=False)
 
 
 def stop_for_swap(places: Places) -> None:
