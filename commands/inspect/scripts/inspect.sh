@@ -21,10 +21,10 @@ block_volumes() {
 }
 
 # Prints a line for each task's container: its ID, its service's ID, its PID or 0, whether it has run out of memory, its
-# memory limit or 0, the time of its end, and its service's name.
+# memory limit or 0, the time of its end, its exit status, and its service's name.
 task_containers() {
   timeout 25 docker ps --quiet --all --filter label=com.docker.swarm.task.id |
-    xargs -r timeout 25 docker inspect --format '{{.Id}} {{index .Config.Labels "com.docker.swarm.service.id"}} {{.State.Pid}} {{.State.OOMKilled}} {{.HostConfig.Memory}} {{.State.FinishedAt}} {{index .Config.Labels "com.docker.swarm.service.name"}}'
+    xargs -r timeout 25 docker inspect --format '{{.Id}} {{index .Config.Labels "com.docker.swarm.service.id"}} {{.State.Pid}} {{.State.OOMKilled}} {{.HostConfig.Memory}} {{.State.FinishedAt}} {{.State.ExitCode}} {{index .Config.Labels "com.docker.swarm.service.name"}}'
 }
 
 # print_memory_kills CONTAINERS: prints each container that has run out of memory, and the kernel's reports about them.

@@ -165,7 +165,12 @@ function furtherProblems(
 }
 
 /** Returns the problems of the swarm's list of nodes, its networks, services, data and releases. */
-function checkedProblems(evidence: Evidence, swarm: SwarmView, failures: readonly Finding[], now: Date): Finding[] {
+function checkedProblems(
+  evidence: Evidence,
+  swarm: SwarmView,
+  failures: readonly Finding[],
+  now: Date,
+): Finding[] {
   const { cluster, inspection, account } = evidence;
   const leaderId = swarm.nodes.find(({ ManagerStatus }) => ManagerStatus?.Leader)?.ID;
   const leader = cluster.nodes.find(({ nodeId }) => nodeId === leaderId)?.name;

@@ -36,7 +36,9 @@ export function killedProcessProblems({ tasks, services }: SwarmView, inspection
     .filter(({ Status }) => Status.State === "running")
     .filter(({ ServiceID }) => services.some(({ ID }) => ID === ServiceID))
     .map(({ Status }) => Status.ContainerStatus?.ContainerID);
-  const kills = killsOf(inspection).filter(({ container, endedAt }) => !endedAt && running.includes(container));
+  const kills = killsOf(inspection).filter(
+    ({ container, endedAt }) => !endedAt && running.includes(container),
+  );
 
   return byServiceAndNode(kills).map(({ last }) => ({
     about: last.serviceName,
@@ -67,7 +69,9 @@ export function killedContainerWarnings(inspection: ClusterView, now: Date): Pro
     return {
       about: name,
       what: `a container of ${name} ran out of memory on ${last.node}${endOf(last, now)}${others}. ${causeOf(last)}`,
-      todo: hasHigherLimit(last, swarm) ? "The service's memory limit has been raised since" : adviceFor(last),
+      todo: hasHigherLimit(last, swarm)
+        ? "The service's memory limit has been raised since"
+        : adviceFor(last),
     };
   });
 }
@@ -99,10 +103,11 @@ function hasHigherLimit({ serviceId, limitBytes, cause }: Kill, swarm: SwarmView
 }
 
 /** The time is Docker's. The times in the kernel's log drift away from the clock. */
-function endOf({ endedAt }: Kill, now: Date): string {
+function endOf({ endedAt, wasStopped }: Kill, now: Date): string {
   if (!endedAt) return "";
   const time = endedAt.toISOString().replace(/\.\d+Z$/, "Z");
-  return `, and ended at ${time} (${span(now.getTime() - endedAt.getTime())} ago)`;
+  const end = wasStopped ? " at an unknown time. It lost a process, and ran until" : ", and ended at";
+  return `${end} ${time} (${span(now.getTime() - endedAt.getTime())} ago)`;
 }
 
 function causeOf({ cause, limitBytes = 0 }: Kill): string {

@@ -271,7 +271,9 @@ export function formatReport(report: StatusReport, now = new Date()): string {
       ? ["Warning: files can be lost.", ...files.warnings.map(paragraphOf), ""]
       : []),
     ...(placement.length > 0 ? ["Warning: replicas share a node.", ...placement.map(paragraphOf), ""] : []),
-    ...(killedContainers.length > 0 ? ["Warning: memory has run out.", ...killedContainers.map(paragraphOf), ""] : []),
+    ...(killedContainers.length > 0
+      ? ["Warning: memory has run out.", ...killedContainers.map(paragraphOf), ""]
+      : []),
     ...(notes.length > 0 ? ["If a site does not answer:", ...notes.map(paragraphOf), ""] : []),
     ...maintenancePages.flatMap(stack => [`Warning: ${pageIsOn(stack)}.`, ""]),
     ...(findings.length === 0

@@ -11,7 +11,11 @@ import type { Stack } from "../../pulumi/state";
 import { withMemoryCause } from "./memory";
 
 /** Returns the problems that the manager has found, except unavailable nodes. */
-export function failedCheckProblems(violations: readonly SwarmProblem[], inspection: ClusterView, now: Date): Problem[] {
+export function failedCheckProblems(
+  violations: readonly SwarmProblem[],
+  inspection: ClusterView,
+  now: Date,
+): Problem[] {
   return violations.filter(({ nodeId }) => !nodeId).map(problem => withMemoryCause(problem, inspection, now));
 }
 

@@ -37,6 +37,8 @@ interface Effects {
   readonly staying: readonly string[];
   /** The restored data that may belong to a database. */
   readonly databaseData: readonly string[];
+  /** The restored data to which no service of the swarm writes. */
+  readonly withoutWriters: readonly string[];
   readonly oneOffs: readonly string[];
   readonly withPreStart: readonly string[];
 }
@@ -220,8 +222,7 @@ class Restore {
       await this.restoreAbsentData(missing, awaited, contents);
     });
     reportMigrations(session, effects);
-    // The swarm may not have the service that waits for data yet, so any such data may be a database's.
-    reportOldPasswords(session, names.filter(name => effects.databaseData.includes(name) || awaited.includes(name)));
+    reportOldPasswords(session, effects, awaited);
   }
 
   /** Returns the message of an error that has kept these items from being restored. */
@@ -399,9 +400,11 @@ function reportMigrations({ report }: Session, { oneOffs, withPreStart }: Effect
 }
 
 /** A database keeps its passwords in its data, but its clients get theirs from the stack. */
-function reportOldPasswords({ report }: Session, databaseData: readonly string[]): void {
-  if (databaseData.length > 0)
+function reportOldPasswords({ report }: Session, effects: Effects, awaited: readonly string[]): void {
+  // A service that waits for its data may not be in the swarm yet, and may be a database.
+  const names = [...effects.databaseData, ...effects.withoutWriters.filter(name => awaited.includes(name))];
+  if (names.length > 0)
     report(
-      `If you have changed a database's password since the backup of ${databaseData.join(", ")}, the restored database may have the old password, and refuse its clients. Then enter the current password in the database again: see "A database password" in docs/recipes.md`,
+      `If you have changed a database's password since the backup of ${names.join(", ")}, the restored database may have the old password, and refuse its clients. Then enter the current password in the database again: see "A database password" in docs/recipes.md`,
     );
 }

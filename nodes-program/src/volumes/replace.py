@@ -181,6 +181,7 @@ def check(names: Sequence[str], places: Places, downloads: Sequence[Json]) -> No
                 for name in names
                 if any(may_be_live_database(service, live_releases) for service in swarm.writers(name))
             ],
+            "withoutWriters": [name for name in names if not swarm.writers(name)],
             "oneOffs": [
                 service.name
                 for service in services

@@ -55,7 +55,15 @@ test.each([
 });
 
 test("a killed run is reported under the name of its job", () => {
-  const job = { name: "dump", isRunning: false, lastRun: "", error: "", nextRun: "", service: "run", log: "" };
+  const job = {
+    name: "dump",
+    isRunning: false,
+    lastRun: "",
+    error: "",
+    nextRun: "",
+    service: "run",
+    log: "",
+  };
   const report = reportOf([kill({ serviceId: "run", serviceName: "dump-run-1" })], { jobs: [job] });
   expect(report.killedContainers[0]?.what).toMatch(/^a container of dump ran/);
 });
@@ -78,7 +86,9 @@ test("a running task that has lost a process is a problem", () => {
     tasks: [task("api", "running", { Status })],
   });
   expect(findings.map(({ what, todo }) => `${what}. ${todo}`)).toEqual([
-    expect.stringMatching(/^the service api runs, but one of its processes ran out of memory on web-1.*restart api/),
+    expect.stringMatching(
+      /^the service api runs, but one of its processes ran out of memory on web-1.*restart api/,
+    ),
   ]);
   expect(killedContainers).toEqual([]);
 });

@@ -12,7 +12,7 @@ import { awaiting, loadImage } from "../../fixtures/public-images/images";
 import { GET, shop } from "../../fixtures/shop";
 import { routed } from "../../fixtures/small-apps";
 import { Storage } from "../../fixtures/storage";
-import { APPLICATION, FOREVER, script, shell } from "../../fixtures/workloads";
+import { APPLICATION, FOREVER, script, shell, sleeper } from "../../fixtures/workloads";
 import { say } from "../../runner/make-world";
 import { ofItsOwnCluster } from "../../runner/scenario";
 import type { World } from "../../runner/world";
@@ -50,6 +50,7 @@ async function runCases(world: World, storage: Storage, outside: Outside): Promi
   const env = await outside.visitorEnvironment();
   await sideBySide(world, {
     "killed-container": killedContainer,
+    "killed-job": killedJob,
     "staging-copy": stagingCopy,
     "restore-old-password": stack => restoredPassword(stack, env),
   });
@@ -70,12 +71,15 @@ async function statusOf(world: World, env?: NodeJS.ProcessEnv): Promise<StatusRe
 async function killedContainer(stack: DirectStack): Promise<void> {
   const { world, name } = stack;
   const exportsOnRequest = "until [ -e /tmp/request ]; do sleep 1; done; exec tail /dev/zero";
-  const deploy = (mem_limit: string) => stack.deploy({ services: { api: shell(exportsOnRequest, { mem_limit }) } });
+  const deploy = (mem_limit: string) =>
+    stack.deploy({ services: { api: shell(exportsOnRequest, { mem_limit }) } });
   await deploy("16m");
 
   const { id } = await stack.container("api");
   await stack.exec("api", "touch /tmp/request");
-  await world.eventually(120, "the successor", async () => assert.notEqual((await stack.container("api")).id, id));
+  await world.eventually(120, "the successor", async () =>
+    assert.notEqual((await stack.container("api")).id, id),
+  );
   const ended = await stack.onHost(`docker inspect --format '{{.State.FinishedAt}}' ${id}`);
 
   const report = await statusOf(world);
@@ -91,7 +95,28 @@ async function killedContainer(stack: DirectStack): Promise<void> {
   );
 
   await deploy("32m");
-  assert.match((await statusOf(world)).killedContainers[0]?.todo ?? "", /has been raised since/);
+  assert.match(
+    (await statusOf(world)).killedContainers.find(({ about }) => about === `${name}_api`)?.todo ?? "",
+    /has been raised since/,
+  );
+}
+
+/** A run's container is removed with its service, so only the job's history can keep the cause. */
+async function killedJob(stack: DirectStack): Promise<void> {
+  const { world, name } = stack;
+  const services = { idle: sleeper() };
+  const dump = {
+    image: "lab/workload:1",
+    command: "tail /dev/zero",
+    mem_limit: "16m",
+    triggers: { manual: true },
+  };
+  await stack.deploy({ services, jobs: { dump } });
+  await run(world, `run ${name}_dump`, 137);
+
+  const { findings } = await statusOf(world);
+  await stack.deploy({ services });
+  assert.match(findings.map(({ what }) => what).join("\n"), new RegExp(`${name}_dump.*it ran out of memory`));
 }
 
 async function restoredPassword(stack: DirectStack, env: NodeJS.ProcessEnv): Promise<void> {
@@ -109,7 +134,10 @@ async function restoredPassword(stack: DirectStack, env: NodeJS.ProcessEnv): Pro
     secrets: { password: { file: "password" } },
   };
   const enterNewPassword = () =>
-    stack.exec("postgres", `psql --username postgres --command "ALTER ROLE postgres PASSWORD '${NEW_PASSWORD}'"`);
+    stack.exec(
+      "postgres",
+      `psql --username postgres --command "ALTER ROLE postgres PASSWORD '${NEW_PASSWORD}'"`,
+    );
 
   await stack.deploy(stack.save(file, { password: OLD_PASSWORD }));
   await run(world, "volumes backup");
@@ -119,17 +147,24 @@ async function restoredPassword(stack: DirectStack, env: NodeJS.ProcessEnv): Pro
   const printed = await run(world, `volumes restore ${name}_rows ${name}_data --yes`);
   assert.match(
     printed,
-    new RegExp(`run ${name}_migrate[^]*password since the backup of ${name}_rows, the .*"A database password"`),
+    new RegExp(
+      `run ${name}_migrate[^]*password since the backup of ${name}_rows, the .*"A database password"`,
+    ),
   );
 
   const siteOf = ({ urls }: StatusReport) => urls.find(({ service }) => service === `${name}_web`);
   await world.eventually(180, "the advice for the failing site", async () => {
     const site = siteOf(await statusOf(world, env));
     assert.equal(site?.status, 503);
-    assert.match(site.problems.map(({ todo }) => todo).join("\n"), new RegExp(`logs ${name}_web.*proxy's log`));
+    assert.match(
+      site.problems.map(({ todo }) => todo).join("\n"),
+      new RegExp(`logs ${name}_web.*logs traefik`),
+    );
   });
   assert.match(await run(world, `logs ${name}_web`), /password authentication failed/);
 
   await enterNewPassword();
-  await world.eventually(180, "the site", async () => assert.equal(siteOf(await statusOf(world, env))?.status, 200));
+  await world.eventually(180, "the site", async () =>
+    assert.equal(siteOf(await statusOf(world, env))?.status, 200),
+  );
 }

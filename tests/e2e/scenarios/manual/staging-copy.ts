@@ -36,7 +36,10 @@ export async function stagingCopy(stack: DirectStack): Promise<void> {
     stack.exec(service, `psql --username postgres --set ON_ERROR_STOP=1 --command ${quote(text)}`);
   // `\restrict` has a random key.
   const contentOf = (service: string) =>
-    stack.exec(service, "pg_dump --username postgres >/tmp/dump && grep -v 'restrict ' /tmp/dump | md5sum");
+    stack.exec(
+      service,
+      `bash -o pipefail -c "pg_dump --username postgres --no-comments | mawk '!/restrict /' | md5sum"`,
+    );
 
   await stack.deploy({ services: { prod: DATABASE, staging: DATABASE } });
   await sql("prod", SCHEMA + PRODUCTION_ROWS);
@@ -49,6 +52,7 @@ export async function stagingCopy(stack: DirectStack): Promise<void> {
 
   await sql("staging", MIGRATION);
   const migrated = await contentOf("staging");
+  assert.notEqual(migrated, production);
   const changesNothing = async (error: RegExp, filter?: string) => {
     await assert.rejects(pasteRecipe(stack, filter), error);
     assert.equal(await contentOf("staging"), migrated);

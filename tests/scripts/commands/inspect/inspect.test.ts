@@ -283,11 +283,31 @@ const oomKill = (container: string, scope: string) =>
 const OWN_LIMIT = "oom_memcg=/system.slice/docker-c0ffee.scope";
 
 test.each([
-  ["its own limit", 2 ** 28, oomKill("c0ffee", OWN_LIMIT), /The container had reached its memory limit of 256.0 MiB$/],
+  [
+    "its own limit",
+    2 ** 28,
+    oomKill("c0ffee", OWN_LIMIT),
+    /The container had reached its memory limit of 256.0 MiB$/,
+  ],
   ["the node", 2 ** 28, oomKill("c0ffee", "global_oom"), /\. The node had no memory left$/],
-  ["the limit of all containers", 2 ** 28, oomKill("c0ffee", "oom_memcg=/system.slice"), /\. The node had no/],
-  ["the node, at the last kill", 2 ** 28, oomKill("c0ffee", OWN_LIMIT) + oomKill("c0ffee", "global_oom"), /\. The node had no/],
-  ["unknown, if the log has only another container", 2 ** 28, oomKill("decade", "global_oom"), /does not say whether/],
+  [
+    "the limit of all containers",
+    2 ** 28,
+    oomKill("c0ffee", "oom_memcg=/system.slice"),
+    /\. The node had no/,
+  ],
+  [
+    "the node, at the last kill",
+    2 ** 28,
+    oomKill("c0ffee", OWN_LIMIT) + oomKill("c0ffee", "global_oom"),
+    /\. The node had no/,
+  ],
+  [
+    "unknown, if the log has only another container",
+    2 ** 28,
+    oomKill("decade", "global_oom"),
+    /does not say whether/,
+  ],
   ["unknown, if the log cannot be read", 2 ** 28, undefined, /does not say whether/],
   ["the node, if the container has no limit", 0, undefined, /\. The node had no memory left$/],
 ])("the cause of a killed container is %s", async (_, limit, log, cause) => {
@@ -295,7 +315,7 @@ test.each([
   const ended = new Date().toISOString().slice(0, 19);
   fake.write(
     "web-0/containers",
-    `c0ffee s1 0 true ${limit} ${ended}.123456789Z shop_api\nfacade s2 0 false 0 ${ended}Z shop_web\n`,
+    `c0ffee s1 0 true ${limit} ${ended}.123456789Z 137 shop_api\nfacade s2 0 false 0 ${ended}Z 0 shop_web\n`,
   );
   if (log) fake.write("web-0/dmesg", log);
 
@@ -303,6 +323,17 @@ test.each([
   expect(killedContainers.map(({ what }) => what)).toEqual([expect.stringMatching(cause)]);
   expect(killedContainers[0]?.what).toContain(`shop_api ran out of memory on web-0, and ended at ${ended}Z`);
 });
+
+test.each([0, 143])(
+  "the end of a container with the exit status %d is not the time of its kill",
+  async code => {
+    cluster(SWARM);
+    fake.write("web-0/containers", `c0ffee s1 0 true 0 ${new Date().toISOString()} ${code} shop_api\n`);
+    expect((await status()).killedContainers[0]?.what).toMatch(
+      /at an unknown time. It lost a process, and ran until/,
+    );
+  },
+);
 
 test("if the control endpoint leads to no manager, the next one is queried", async () => {
   cluster({});
