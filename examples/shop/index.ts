@@ -22,14 +22,15 @@ const cluster = new SwarmCluster("swarm", {
 });
 const ingress = new SwarmIngress("ingress", { cluster: cluster.access, domain, records: ["shop"] });
 
-/** Creates the account's registry, and read-only credentials for the nodes that do not expire. */
+/** Creates a registry, and read-only credentials for the nodes that do not expire. */
 function newRegistry(): { repository: pulumi.Input<string>; dockerConfig: pulumi.Input<string> } {
   const name = config.require("registry");
-  const registry = new digitalocean.ContainerRegistry("shop", {
-    name,
-    region,
-    subscriptionTierSlug: "starter",
-  });
+  const registry = new digitalocean.ContainerRegistries(
+    "shop",
+    { name, region, subscriptionTierSlug: "starter" },
+    // The alias keeps a registry that was created as a `ContainerRegistry`, whose API is deprecated.
+    { aliases: [{ type: "digitalocean:index/containerRegistry:ContainerRegistry" }] },
+  );
   const login = new digitalocean.ContainerRegistryDockerCredentials("shop", { registryName: registry.name });
   return { repository: pulumi.interpolate`${registry.endpoint}/shop`, dockerConfig: login.dockerCredentials };
 }

@@ -150,7 +150,7 @@ function fixedOutputs(type: string, name: string, given: Values, options: MockOp
       return { ipAddress: `198.51.100.${/-\d+$/.test(name) ? serial(name) : 1}` };
     case "digitalocean:index/loadBalancer:LoadBalancer":
       return { ip: "198.51.100.9" };
-    case "digitalocean:index/containerRegistry:ContainerRegistry":
+    case "digitalocean:index/containerRegistries:ContainerRegistries":
       return { endpoint: `registry.digitalocean.com/${String(given.name)}` };
     case "digitalocean:index/containerRegistryDockerCredentials:ContainerRegistryDockerCredentials":
       return {
