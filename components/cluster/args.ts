@@ -168,7 +168,7 @@ export interface SwarmClusterArgs {
   readonly dockerVersion?: pulumi.Input<string>;
   /**
    * Change this string to install all available security updates on all running nodes, including updates of containerd
-   * and runc. The nodes are drained in turn (see `rollout`), their Docker engines restart, and they reboot if an update
+   * and runc, and Debian's point releases. The nodes are drained in turn (see `rollout`), their Docker engines restart, and they reboot if an update
    * requires it. Use at most 64 letters, digits, ".", "_", ":" and "-". @default none
    * @change applied
    */
@@ -186,9 +186,10 @@ export interface SwarmClusterArgs {
    */
   readonly dockerMirror?: pulumi.Input<string>;
   /**
-   * Whether new nodes automatically install the operating system's security updates every day (unattended-upgrades). With
-   * `on`, those updates skip Docker and containerd, which `maintenance` updates. The value `image` keeps
-   * the setting of the droplet's image, which is on for Ubuntu. To apply a change to existing nodes, run
+   * Whether new nodes automatically install the operating system's security updates every day (unattended-upgrades). The
+   * value `image` leaves that to the droplet's image; the stock images of Ubuntu and Debian usually have them on. On
+   * Debian, and with `on`, those updates skip Docker, containerd and Debian's point releases, which `maintenance`
+   * installs. To apply a change to existing nodes, run
    * `digitalocean-swarm replace`. @default `on` for `debian-13-x64`, otherwise `image`
    * @change for new nodes
    */

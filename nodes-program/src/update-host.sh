@@ -154,15 +154,33 @@ maintain() {
     begin_change "installing security updates"
     renew_docker_repository
     patiently fetch_lists
-    command -v unattended-upgrade >/dev/null || patiently install_listed unattended-upgrades
-    # Without --verbose, unattended-upgrade writes some of its errors only to its own log file.
-    patiently unattended-upgrade --verbose
+    command -v unattended-upgrade >/dev/null || patiently install_unattended_upgrades
+    patiently upgrade_system
     patiently update_runtime
     allow_open_files
     if [[ -e $REBOOT_REQUIRED ]]; then : >"$REBOOTING"; else start_updated; fi
     put "$MAINTAINED" "$MAINTENANCE"
   fi
   [[ ! -e $REBOOTING ]] || reboot_host
+}
+
+# By default, the package would turn daily updates on. Only `securityUpdates` and the image decide that.
+install_unattended_upgrades() {
+  debconf-set-selections <<<'unattended-upgrades unattended-upgrades/enable_auto_updates boolean false' || return
+  install_listed unattended-upgrades
+}
+
+# Runs unattended-upgrade, which here also takes Debian's point releases. They contain the minor security fixes, and
+# prepare-host.sh keeps them from the daily updates: https://www.debian.org/security/faq
+upgrade_system() {
+  local -r first=$LOG.apt-first last=$LOG.apt-last
+  # apt reads APT_CONFIG before the file that clears the origins, and the main file after it.
+  echo "Dir::Etc::main \"$last\";" >"$first"
+  # shellcheck disable=SC2016 # unattended-upgrade substitutes the variable
+  echo 'Unattended-Upgrade::Origins-Pattern:: "origin=Debian,codename=${distro_codename},label=Debian";' >"$last"
+  [[ ! -e /etc/apt/apt.conf ]] || echo '#include "/etc/apt/apt.conf";' >>"$last"
+  # Without --verbose, unattended-upgrade writes some of its errors only to its own log file.
+  APT_CONFIG=$first unattended-upgrade --verbose
 }
 
 # Rewrites this project's apt source for Docker, so that it follows `dockerMirror`. If the host gets Docker from another apt

@@ -6,7 +6,7 @@
 #       and keep the engine's data.
 #     DOCKER_MIRROR: URL of Docker's package repository, or of a mirror.
 #     LISTEN_PORT and DATA_PATH_PORT: the swarm's ports, as defined in ports.ts.
-#     SECURITY_UPDATES: "on", "off", or "image" (keep the image's setting).
+#     SECURITY_UPDATES: "on", "off", or "image" (the image decides whether daily updates run).
 #     MAINTENANCE: the current value of the `maintenance` argument, or empty. It is recorded as done, so that update-host.sh
 #       skips a new host.
 #     DAEMON: file with the wanted daemon.json, in the input format of daemon.py.
@@ -75,6 +75,7 @@ main() {
   step "looking at the Docker engine" check_engine
   step "raising the containers' limit of open files" allow_open_files
   [[ $SECURITY_UPDATES == image ]] || step "turning security updates $SECURITY_UPDATES" security_updates
+  step "limiting the daily updates" limit_daily_updates
   step "keeping containers from the metadata address and the swarm's ports" guard_from_containers
   [[ -z ${MAINTENANCE:-} ]] || echo "$MAINTENANCE" >"$MAINTAINED"
   step "starting the Docker engine" start_engine
@@ -221,8 +222,7 @@ security_updates() {
   rm -f "$drop_in"
   [[ $SECURITY_UPDATES == on ]] || return 0
 
-  # An update of the distribution's Docker packages may restart the containers. `maintenance` drains the node first.
-  echo 'Unattended-Upgrade::Package-Blacklist { "docker"; "containerd"; };' >>"$APT_CONF"
+  echo 'APT::Periodic::Enable "1";' >>"$APT_CONF"
   # If unattended-upgrades is missing, apt's daily job installs it, so that the first boot takes no longer.
   mkdir -p "${drop_in%/*}"
   cat >"$drop_in" <<UNIT
@@ -230,6 +230,21 @@ security_updates() {
 Environment=DEBIAN_FRONTEND=noninteractive
 ExecStartPre=/bin/sh -c 'command -v unattended-upgrade || { apt-get -q update; apt-get -q -y -o DPkg::Lock::Timeout=600 install --no-install-recommends unattended-upgrades; }'
 UNIT
+}
+
+# Leaves to `maintenance`, which drains the node first, what may restart containers: Docker's packages, and Debian's point
+# releases. Debian's images run daily updates with both, so `image` needs the limits too.
+limit_daily_updates() {
+  local -r origins=Unattended-Upgrade::Origins-Pattern
+  local lines=('Unattended-Upgrade::Package-Blacklist { "docker"; "containerd"; };')
+  if grep -qx ID=debian /etc/os-release; then
+    # The image's origins of other vendors stay.
+    lines+=("#clear $origins;" "$(apt-config dump --format '%v%n' --no-empty $origins | sed -E "/=Debian/d; s/.*/$origins:: \"&\";/")")
+    lines+=("$origins:: \"origin=Debian,codename=\${distro_codename}-security,label=Debian-Security\";")
+  elif [[ $SECURITY_UPDATES != on ]]; then
+    return 0
+  fi
+  printf '%s\n' "${lines[@]}" >"$APT_CONF-limits"
 }
 
 guard_from_containers() {

@@ -85,10 +85,26 @@ describe("security updates", () => {
   const file = "etc/apt/apt.conf.d/52digitalocean-swarm";
   const host = () => withEngine(stockHost(), "27.0.0");
 
-  test("stay as the image has them", async () => {
+  const limits = `${file}-limits`;
+  const blacklist = 'Unattended-Upgrade::Package-Blacklist { "docker"; "containerd"; };\n';
+
+  test("stay as Ubuntu's image has them", async () => {
     const made = host();
     expect((await prepare(made, "any")).code).toBe(0);
+    expect([made.read(file), made.read(limits)]).toEqual(["", ""]);
+  });
+
+  test("on Debian take only the security archive and the image's other vendors, also with `image`", async () => {
+    const origins = "Unattended-Upgrade::Origins-Pattern";
+    const made = host()
+      .write("etc/os-release", "ID=debian\nVERSION_CODENAME=trixie\n")
+      .write("out-apt-config", "origin=Debian,codename=${distro_codename},label=Debian\norigin=Tailscale\n");
+    expect((await prepare(made, "any")).code).toBe(0);
     expect(made.read(file)).toBe("");
+    expect(made.read(limits)).toBe(
+      `${blacklist}#clear ${origins};\n${origins}:: "origin=Tailscale";\n` +
+        `${origins}:: "origin=Debian,codename=\${distro_codename}-security,label=Debian-Security";\n`,
+    );
   });
 
   const dropIn = "etc/systemd/system/apt-daily-upgrade.service.d/digitalocean-swarm.conf";
@@ -96,9 +112,8 @@ describe("security updates", () => {
   test("are turned on without Docker's packages, and apt's daily job installs their package if it is missing", async () => {
     const made = host();
     expect((await prepare(made, "any", { SECURITY_UPDATES: "on" })).code).toBe(0);
-    expect(made.read(file)).toBe(
-      `${settings(1)}Unattended-Upgrade::Package-Blacklist { "docker"; "containerd"; };\n`,
-    );
+    expect(made.read(file)).toBe(`${settings(1)}APT::Periodic::Enable "1";\n`);
+    expect(made.read(limits)).toBe(blacklist);
     expect(calls(made)).toEqual(START);
 
     const [, beforeJob = ""] = /^ExecStartPre=.* -c '(.*)'$/m.exec(made.read(dropIn)) ?? [];

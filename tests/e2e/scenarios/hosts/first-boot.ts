@@ -5,6 +5,7 @@ import { must } from "../../faults/fault";
 import { inside, versions } from "../../fixtures/prepared-droplet";
 import { ofItsOwnCluster } from "../../runner/scenario";
 import type { World } from "../../runner/world";
+import { updatesItself } from "./daily-updates";
 
 const TEXT = "swap — 1 GB, café’s 😀";
 /** A name that no name server knows. */
@@ -26,7 +27,7 @@ export const FIRST_BOOT = ofItsOwnCluster(
   "stock: a default node reports what it waits for, keeps any text, survives its image's faults, and updates itself",
   async world => {
     await versions(world);
-    const log = await createWithUnknownMirror(world);
+    const log = await world.selection.once("first boot", () => createWithUnknownMirror(world));
     assert.match(log, /warning: cloud-init's module scripts.vendor failed at the first boot/);
 
     const node = world.node("manager-0");
@@ -36,19 +37,20 @@ export const FIRST_BOOT = ofItsOwnCluster(
       await must(world, node, "journalctl --unit docker.service"),
       /Daemon has completed initialization/,
     );
-    await updatesItself(world);
+    await updatesItself(world, maintenance => world.up({ ...configOf(world), maintenance }));
   },
 );
+
+const configOf = ({ lab }: World) => ({
+  managers: { count: 1, image: undefined },
+  workers: {},
+  cloudInit: CLOUD_INIT,
+  dockerMirror: lab.dockerMirror.replace(new URL(lab.dockerMirror).hostname, MIRROR),
+});
 
 /** Creates a cluster whose node finds Docker's repository only after `up` has reported the error. Returns the log. */
 async function createWithUnknownMirror(world: World): Promise<string> {
   const mirror = new URL(world.lab.dockerMirror);
-  const config = {
-    managers: { count: 1, image: undefined },
-    workers: {},
-    cloudInit: CLOUD_INIT,
-    dockerMirror: world.lab.dockerMirror.replace(mirror.hostname, MIRROR),
-  };
 
   let output = "";
   const onOutput = (text: string) => {
@@ -64,22 +66,6 @@ async function createWithUnknownMirror(world: World): Promise<string> {
       await inside(world, hostname, `echo ${mirror.hostname} ${MIRROR} >>/etc/hosts`);
   };
 
-  const [{ log }] = await Promise.all([world.up(config, { onOutput }), addName()]);
+  const [{ log }] = await Promise.all([world.up(configOf(world), { onOutput }), addName()]);
   return log;
-}
-
-/** Runs apt's daily job, whose timer is masked in the lab. */
-async function updatesItself(world: World): Promise<void> {
-  const run = (script: string) => must(world, world.node("manager-0"), script);
-  const enginePids = "systemctl show --property MainPID docker.service containerd.service";
-  const before = await run(enginePids);
-
-  await run("systemctl start --no-block apt-daily-upgrade.service");
-  await world.eventually(300, "the daily update to finish", () =>
-    run("test -e /var/lib/apt/periodic/upgrade-stamp && ! systemctl list-jobs | grep apt-daily"),
-  );
-  const log = await run("cat /var/log/unattended-upgrades/unattended-upgrades.log");
-  assert.match(log, /Allowed origins are: .*label=Debian-Security/);
-  assert.match(log, /Initial blacklist: docker containerd/);
-  assert.equal(await run(enginePids), before);
 }
