@@ -16,6 +16,7 @@ from deploy.apply.recovery import is_being_recovered
 from deploy.console import Console
 from deploy.inspect.losses import find_losses
 from deploy.inspect.swarm import inspect_for_plan, specs_of_runs
+from deploy.inspect.userland_proxy import read_userland_proxies
 from deploy.model.facts import Facts, ImageConfig
 from deploy.model.request import Request
 from deploy.plan.health_checks import with_health_checks
@@ -49,17 +50,19 @@ def planned_messages(who: str, request: Request, generation: int) -> dict[str, l
     is_running = bool(swarm.services_of(request.name))
     is_recovery = generation > max(0, noted_generation()) or is_being_recovered(who, request, is_running)
     # The newest release is the release that is running.
-    live_release = next(reversed(read_releases(who, request.name)), None)
+    newest_first = reversed(read_releases(who, request.name))
+    live_release = next(newest_first, None)
     listening_services = read_listening_services()
     listening = {name: True for name, service in swarm.services.items() if service.id in listening_services}
     attempt = AttemptStore(who, request.name).read()
-    facts = Facts(**vars(attempt), live=live_release, listening=listening, is_recovery=is_recovery)
+    facts = Facts(**vars(attempt), live=live_release, previous=next(newest_first, None), listening=listening, is_recovery=is_recovery)
     plan = with_assumed_checks(request, swarm, plan_deployment(request, swarm, facts, specs_of_runs(who)))
     uncertain = uncertain_restarts(request, swarm, facts, plan)
 
-    # Both calls may wait for a node, so they share their time.
+    # Each of these calls may wait for a node, so they share their time.
     with ThreadPoolExecutor() as pool:
         ports = pool.submit(read_open_ports, swarm, services_named_by_open_ports(request, plan, swarm))
+        too_many_ports = pool.submit(port_limit_warnings, request, swarm, facts, plan)
         losses = find_losses(swarm, plan, may_refuse=not is_recovery, is_quick=True)
     services = {
         name: replace(service, open_ports=ports.result().get(name, ()))
@@ -75,6 +78,7 @@ def planned_messages(who: str, request: Request, generation: int) -> dict[str, l
         ],
         "warnings": [
             *(f"the deployment would be refused: {refusal}" for refusal in plan.refusals_in_preview),
+            *too_many_ports.result(),
             *rollback_warnings(request, live_release, plan),
             *(warning.text for warning in plan.warnings if warning.is_in_preview),
             *(warning.text for warning in outage_warnings(request, plan, swarm, uncertain, losses.services)),
@@ -95,6 +99,21 @@ def rollback_warnings(request: Request, live_release: Optional[ReleaseRecord], p
         yield f"this release ends the rollback of {request.name} to release {live_release.summary.original}"
     for warning in hold_warnings(request, live_release, plan.hold):
         yield warning.text
+
+
+def port_limit_warnings(request: Request, swarm: Swarm, facts: Facts, plan: Plan) -> list[str]:
+    """Returns a warning if a node with Docker's userland proxy would publish too many ports. That refuses no
+    preview, because the same update may change the cluster's `daemon` first."""
+    if not plan.port_check.may_refuse:
+        return []
+
+    answers = read_userland_proxies(plan.port_check.nodes_to_ask, NODE_SECONDS)
+    proxies = {node_id: proxy for node_id, proxy in answers.items() if proxy.is_on}
+    check = plan_deployment(request, swarm, replace(facts, userland_proxies=proxies)).port_check
+    return [
+        f"the deployment would be refused, unless this update turns the userland proxy off: {refusal}"
+        for refusal in check.refusals
+    ]
 
 
 def read_open_ports(swarm: Swarm, names: Collection[str]) -> dict[str, list[int]]:

@@ -24,6 +24,7 @@ from deploy.inspect.losses import Losses, affected_in_other_stacks, find_losses
 from deploy.inspect.shadowed import read_shadowed_files
 from deploy.inspect.silent_registries import silent_registry_refusals
 from deploy.inspect.swarm import inspect_for_plan, specs_of_runs
+from deploy.inspect.userland_proxy import read_userland_proxies
 from deploy.inspect.volumes import search_paths, search_volumes
 from deploy.model.facts import Facts, ImageConfig
 from deploy.model.request import Request
@@ -32,12 +33,17 @@ from deploy.plan.health_checks import with_health_checks
 from deploy.plan.operations import Plan
 from deploy.plan.planner import plan_deployment
 from deploy.plan.versions import tags_to_look_up
+from model.published import published_ports
 from model.service import Service
 from model.spec import ServiceSpec
 from model.swarm import Swarm
 from model.volume import not_given_up
 from nodes.listening import observe_and_save_listening, open_ports_of
+from nodes.task import START_SECONDS
 from release.history import read_releases
+
+# How long a deployment waits for a node whose answer only decides about a warning.
+ADVICE_SECONDS = 5
 
 
 class Prepared(NamedTuple):
@@ -111,10 +117,10 @@ def inspect_and_plan(client: StackClient, initial: Facts, fallback: Sequence[Ser
     swarm = inspect_for_plan(who, inventory.swarm, request)
     facts = with_current_facts(client, swarm, initial)
 
-    # Only a plan shows which backups, host paths and files matter. Each reader looks up what the latest plan
-    # calls for, and new facts lead to a new plan.
+    # Only a plan shows which backups, host paths, files and engines matter. Each reader looks up what the
+    # latest plan calls for, and new facts lead to a new plan.
     plan = plan_deployment(request, swarm, facts, fallback)
-    for read_facts in (with_bucket_facts, with_host_paths, with_shadowed_files):
+    for read_facts in (with_bucket_facts, with_host_paths, with_shadowed_files, with_userland_proxies):
         new_facts = read_facts(who, request, swarm, facts, plan)
         if new_facts != facts:
             facts = new_facts
@@ -142,14 +148,17 @@ def with_current_facts(client: StackClient, swarm: Swarm, initial: Facts) -> Fac
     """Adds the facts that other deployments may change, and that are therefore read under a lock."""
     request = client.request
     searches = search_volumes(client.who, request, swarm, volumes_to_search(request, swarm))
-    claims, claimed_names = claims_of_others()
+    claims, claimed_names, claimed_ports = claims_of_others()
+    newest_first = reversed(read_releases(client.who, request.name))
     return replace(
         initial,
         **vars(client.attempt.read()),
-        live=next(reversed(read_releases(client.who, request.name)), None),
+        live=next(newest_first, None),
+        previous=next(newest_first, None),
         searches=searches,
         claims=claims,
         claimed_names=claimed_names,
+        claimed_ports=claimed_ports,
     )
 
 
@@ -166,14 +175,22 @@ def with_shadowed_files(_who: str, _request: Request, swarm: Swarm, facts: Facts
     return replace(facts, shadowed=shadowed) if shadowed else facts
 
 
+def with_userland_proxies(_who: str, _request: Request, _swarm: Swarm, facts: Facts, plan: Plan) -> Facts:
+    """Adds whether the nodes that would publish many ports run Docker's userland proxy."""
+    check = plan.port_check
+    seconds = START_SECONDS if check.may_refuse else ADVICE_SECONDS
+    return replace(facts, userland_proxies=read_userland_proxies(check.nodes_to_ask, seconds))
+
+
 def reserve(who: str, stack: str, inventory: Inventory, swarm: Swarm, plan: Plan) -> None:
-    """Reserves the plan's volumes and network names against other deployments, and records in the swarm
-    which node has each volume."""
+    """Reserves the plan's volumes, network names and ports against other deployments, and records in the
+    swarm which node has each volume."""
     running = swarm.services_of(stack)
 
     # Include the running specs, because a rollback may restore them.
     specs = [old.spec for old in running.values()] + [new.spec for new in plan.services.values()]
-    claim({name for spec in specs for name in spec.owned}, plan.visible_names)
+    ports = [published_ports(new.spec) for new in plan.services.values() if new.spec.has_ports]
+    claim({name for spec in specs for name in spec.owned}, plan.visible_names, ports)
     # Pin the running services to their nodes before changing them. A rollback then restores specs that
     # include the pins, so the services stay on the nodes that have their data.
     pin_running_services(inventory, stack)

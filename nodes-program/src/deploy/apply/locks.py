@@ -19,13 +19,14 @@ from pathlib import Path
 from typing import Optional
 
 from deploy.console import Console
+from model.published import PublishedPorts
 from model.spec import ServiceSpec
 from model.visible_names import VisibleNames
 from shared.locks import DEPLOYING, try_lock
 from shared.progress import wait_until
 
-# The file in which a deployment lists the volumes, network aliases and Traefik names that it has reserved.
-# The list is valid only while the stack's deployment holds a lock on the file.
+# The file in which a deployment lists the volumes, network aliases, Traefik names and ports that it has
+# reserved. The list is valid only while the stack's deployment holds a lock on the file.
 CLAIMS_FILE = "claims"
 # The file in which a deployment finds why it is asked to hand over.
 TAKEOVER_REASON_FILE = Path("takeover-reason")
@@ -167,21 +168,28 @@ class SwarmLock:
             )
 
 
-def claim(volumes: Iterable[str], visible_names: Iterable[VisibleNames]) -> None:
-    """Reserves this stack's volumes, network aliases and Traefik names by writing them to a file that
-    concurrent deployments read. The swarm's service specs do not show these names while the stack's services
-    have not been created yet or are still stopping."""
+def claim(volumes: Iterable[str], visible_names: Iterable[VisibleNames], ports: Iterable[PublishedPorts]) -> None:
+    """Reserves this stack's volumes, network aliases, Traefik names and ports by writing them to a file that
+    concurrent deployments read. The swarm's service specs do not show them while the stack's services have
+    not been created yet or are still stopping."""
+    claimed = {
+        "volumes": list(volumes),
+        "exposures": list(map(asdict, visible_names)),
+        "ports": list(map(asdict, ports)),
+    }
     file = os.open(CLAIMS_FILE, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
     fcntl.flock(file, fcntl.LOCK_EX)
     with open(file, "w", encoding="utf-8", closefd=False) as stream:
-        json.dump({"volumes": list(volumes), "exposures": list(map(asdict, visible_names))}, stream)
+        json.dump(claimed, stream)
 
 
-def claims_of_others() -> tuple[Mapping[str, str], Sequence[VisibleNames]]:
-    """Returns the reservations of concurrent deployments: the stack that has reserved each volume, and the
-    reserved aliases and Traefik names. The caller must hold the placement lock, as for `claim`."""
+def claims_of_others() -> tuple[Mapping[str, str], Sequence[VisibleNames], Sequence[PublishedPorts]]:
+    """Returns the reservations of concurrent deployments: the stack that has reserved each volume, the
+    reserved aliases and Traefik names, and the ports. The caller must hold the placement lock, as for
+    `claim`."""
     volumes: dict[str, str] = {}
     visible_names: list[VisibleNames] = []
+    ports: list[PublishedPorts] = []
     for path in Path("..").glob(f"*/{CLAIMS_FILE}"):
         # The file disappears if its stack is being removed at the same time.
         with suppress(FileNotFoundError), path.open(encoding="utf-8") as file:
@@ -190,4 +198,6 @@ def claims_of_others() -> tuple[Mapping[str, str], Sequence[VisibleNames]]:
                 claimed = json.load(file)
                 volumes.update(dict.fromkeys(claimed["volumes"], path.parent.name))
                 visible_names += [VisibleNames(**fields) for fields in claimed["exposures"]]
-    return volumes, visible_names
+                # LEGACY: a running deployment of version 0.13.0 or earlier lists no ports.
+                ports += [PublishedPorts(**fields) for fields in claimed.get("ports", [])]
+    return volumes, visible_names, ports

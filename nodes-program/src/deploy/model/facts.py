@@ -4,6 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Optional
 
+from model.published import PublishedPorts
 from model.shadowed import ShadowedFiles
 from model.visible_names import VisibleNames
 from release.record import Attempt, ReleaseRecord
@@ -46,14 +47,28 @@ class VolumeSearch:
 
 
 @dataclass(frozen=True)
+class UserlandProxy:
+    """Whether a node's engine runs Docker's userland proxy, or why that is not known."""
+
+    is_on: Optional[bool] = None
+    error: str = ""
+
+
+@dataclass(frozen=True)
 class Facts(Attempt):
     live: Optional[ReleaseRecord] = None
+    # The release before the live release.
+    previous: Optional[ReleaseRecord] = None
     lookups: Mapping[str, Lookup] = field(default_factory=dict)
     searches: Mapping[str, VolumeSearch] = field(default_factory=dict)
     # For each volume that a concurrent deployment will write to: the name of that deployment's stack.
     claims: Mapping[str, str] = field(default_factory=dict)
     # The network aliases and Traefik names that concurrent deployments of other stacks have reserved.
     claimed_names: Sequence[VisibleNames] = ()
+    # The ports that those deployments will publish.
+    claimed_ports: Sequence[PublishedPorts] = ()
+    # By node ID. Like `paths`, they are read after the first plan.
+    userland_proxies: Mapping[str, UserlandProxy] = field(default_factory=dict)
     # For each host path, the IDs of the nodes that have it. Empty when the planner first runs: the planner
     # says which paths to search for, and runs again with the results.
     paths: Mapping[str, frozenset[str]] = field(default_factory=dict)

@@ -187,6 +187,18 @@ class PlanWarning:
 
 
 @dataclass(frozen=True)
+class PortCheck:
+    """The verdict on the number of ports that the nodes would publish."""
+
+    # The IDs of the nodes to ask about Docker's userland proxy. After that, the deployment is planned again.
+    nodes_to_ask: frozenset[str] = frozenset()
+    # Whether their answers can refuse the deployment. Otherwise they only decide about a warning.
+    may_refuse: bool = False
+    refusals: Sequence[str] = ()
+    warnings: Sequence[PlanWarning] = ()
+
+
+@dataclass(frozen=True)
 class HeldService:
     """A service that stays rolled back: its restored and rejected versions, and the parts that differ."""
 
@@ -237,6 +249,7 @@ class Plan:
     paths_to_search: frozenset[str] = frozenset()
     # The paths of running containers that get a volume. They are read, and the deployment is planned again.
     sources_to_read: Sequence[Source] = ()
+    port_check: PortCheck = field(default_factory=PortCheck)
     # The paths whose files are copied into their volumes.
     copies: Sequence[Source] = ()
     # The volumes and paths that would start empty. The bucket is searched for their backups.

@@ -24,6 +24,7 @@ from deploy.plan.operations import (
 from deploy.plan.order import extra_seconds
 from deploy.plan.ownership import check_data_shared_across_stacks, ownership_refusals
 from deploy.plan.placement import Placement
+from deploy.plan.port_limit import check_port_limit
 from deploy.plan.recovery import (
     recovery_refusals,
     recovery_warnings,
@@ -59,10 +60,11 @@ def plan_deployment(
     placement = decided.placement
     removals, unpruned = plan_removals(decided)
     shared_data = check_shared_data(decided)
+    port_check = check_port_limit(decided)
     return Plan(
-        refusals=list(dict.fromkeys(refusals_of(decided, shared_data))),
+        refusals=[*dict.fromkeys(refusals_of(decided, shared_data)), *port_check.refusals],
         refusals_in_preview=[*volume_refusals(decided), *asset_label_refusals(decided.written)],
-        warnings=list(warnings_of(decided, shared_data)),
+        warnings=[*warnings_of(decided, shared_data), *port_check.warnings],
         hold=decided.hold,
         services=services,
         removals=removals,
@@ -77,6 +79,7 @@ def plan_deployment(
         sources_to_read=[
             source for source in sources_to_read(swarm, decided.drafts) if source.service in services
         ],
+        port_check=port_check,
         copies=decided.copies,
         new_data=decided.new,
         waits_for_data=bool(decided.data_to_restore),
