@@ -38,6 +38,7 @@ import { Network } from "./network/network";
 import type { OpenPortsOutput } from "./network/ports";
 import type { UserTags } from "./network/tags";
 import { vpcOf } from "./network/vpc";
+import { turnsProxyOff } from "./nodes/daemon";
 import { defaultImageOf } from "./nodes/default-image";
 import { type LoginKey, loginKey } from "./nodes/login-key";
 import type { SwarmNode } from "./nodes/node";
@@ -242,6 +243,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     const { deletionProtection = false, volumeBackups } = settings.args;
     // Some of the cluster's resources are created in `apply` callbacks. All exist once these Outputs have resolved.
     const allResourcesExist = [this.access, swarm.scheduled];
+    const daemons = [settings.rollout, ...Object.values(settings.rollout.pools)].map(({ daemon }) => daemon);
 
     registerCluster(this.access, this.sshHostKey, {
       resource: this,
@@ -254,6 +256,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
       sshFrom: settings.network.firewall.sshFrom,
       infrastructure: infrastructureOf(this, settings, pools, swarm),
       generation: settings.swarm.generation,
+      turnsProxyOff: pulumi.all(daemons).apply(all => all.every(turnsProxyOff)),
       backups: {
         areOn: Boolean(volumeBackups),
         areRestored: isRestored(settings.args),

@@ -121,6 +121,8 @@ export function warningOf({ wanted }: Daemon): string | undefined {
     : undefined;
 }
 
+export const turnsProxyOff = ({ wanted }: Daemon): boolean => wanted["userland-proxy"] === false;
+
 /** A `Report` function that throws, for options that have already been validated. */
 function throwError(reason: string): never {
   throw new Error(`daemon ${reason}`);

@@ -80,6 +80,8 @@ export interface ProgramCluster {
   readonly ingress?: pulumi.Resource;
   /** The value of `swarm.generation`. A change creates a new swarm, which has no services or only those from a backup. */
   readonly generation: number;
+  /** Whether `daemon` turns Docker's userland proxy off for all pools. The engines may not have that setting yet. */
+  readonly turnsProxyOff: pulumi.Output<boolean>;
   /** `areOn`: whether `volumeBackups` is set. `areRestored`: whether `volumeBackups.takeOver` or `backup.restore` is set. */
   readonly backups: { readonly areOn: boolean; readonly areRestored: boolean };
   /** Returns the login of the control endpoint from the last state. A new cluster has none. */

@@ -42,10 +42,13 @@ from shared.swarm import noted_generation
 NODE_SECONDS = 3
 
 
-def planned_messages(who: str, request: Request, generation: int) -> dict[str, list[str]]:
+def planned_messages(
+    who: str, request: Request, generation: int, turns_proxy_off: bool
+) -> dict[str, list[str]]:
     """Plans a deployment without applying it, and returns its `notes`, `warnings` and `refusals`.
 
-    generation: the value of `swarm.generation` that the update will apply."""
+    generation: the value of `swarm.generation` that the update will apply.
+    turns_proxy_off: whether the update first turns Docker's userland proxy off on all nodes."""
     swarm = inspect_for_plan(who, take_inventory(who, request.name).swarm, request)
     is_running = bool(swarm.services_of(request.name))
     is_recovery = generation > max(0, noted_generation()) or is_being_recovered(who, request, is_running)
@@ -55,14 +58,22 @@ def planned_messages(who: str, request: Request, generation: int) -> dict[str, l
     listening_services = read_listening_services()
     listening = {name: True for name, service in swarm.services.items() if service.id in listening_services}
     attempt = AttemptStore(who, request.name).read()
-    facts = Facts(**vars(attempt), live=live_release, previous=next(newest_first, None), listening=listening, is_recovery=is_recovery)
+    facts = Facts(
+        **vars(attempt),
+        live=live_release,
+        previous=next(newest_first, None),
+        listening=listening,
+        is_recovery=is_recovery,
+    )
     plan = with_assumed_checks(request, swarm, plan_deployment(request, swarm, facts, specs_of_runs(who)))
     uncertain = uncertain_restarts(request, swarm, facts, plan)
 
     # Each of these calls may wait for a node, so they share their time.
     with ThreadPoolExecutor() as pool:
         ports = pool.submit(read_open_ports, swarm, services_named_by_open_ports(request, plan, swarm))
-        too_many_ports = pool.submit(port_limit_warnings, request, swarm, facts, plan)
+        too_many_ports = (
+            None if turns_proxy_off else pool.submit(port_limit_warnings, request, swarm, facts, plan)
+        )
         losses = find_losses(swarm, plan, may_refuse=not is_recovery, is_quick=True)
     services = {
         name: replace(service, open_ports=ports.result().get(name, ()))
@@ -78,7 +89,7 @@ def planned_messages(who: str, request: Request, generation: int) -> dict[str, l
         ],
         "warnings": [
             *(f"the deployment would be refused: {refusal}" for refusal in plan.refusals_in_preview),
-            *too_many_ports.result(),
+            *(too_many_ports.result() if too_many_ports else ()),
             *rollback_warnings(request, live_release, plan),
             *(warning.text for warning in plan.warnings if warning.is_in_preview),
             *(warning.text for warning in outage_warnings(request, plan, swarm, uncertain, losses.services)),
@@ -103,7 +114,7 @@ def rollback_warnings(request: Request, live_release: Optional[ReleaseRecord], p
 
 def port_limit_warnings(request: Request, swarm: Swarm, facts: Facts, plan: Plan) -> list[str]:
     """Returns a warning if a node with Docker's userland proxy would publish too many ports. That refuses no
-    preview, because the same update may change the cluster's `daemon` first."""
+    preview, because the same update may change the `daemon` of the right pools first."""
     if not plan.port_check.may_refuse:
         return []
 
@@ -155,11 +166,13 @@ def with_assumed_checks(request: Request, swarm: Swarm, plan: Plan) -> Plan:
 
 def main() -> None:
     """Reads a deployment request from stdin, ignoring unknown fields, and prints its messages as JSON with
-    secrets masked. The arguments are the stack's name and, optionally, `swarm.generation`."""
+    secrets masked. The arguments are the stack's name and, optionally, `swarm.generation` and the word
+    `without-proxy`."""
     given = {**json.load(sys.stdin), "name": sys.argv[1]}
     request = Request(**{field.name: given[field.name] for field in fields(Request) if field.name in given})
     console = Console(request)
-    messages = planned_messages(console.who, request, int(sys.argv[2]) if sys.argv[2:] else 0)
+    generation = int(sys.argv[2]) if sys.argv[2:] else 0
+    messages = planned_messages(console.who, request, generation, "without-proxy" in sys.argv[3:])
     print(json.dumps({kind: [console.mask(text) for text in texts] for kind, texts in messages.items()}))
 
 

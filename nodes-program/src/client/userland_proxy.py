@@ -13,8 +13,10 @@ DAEMON_JSON = Path("/etc/docker/daemon.json")
 
 def runs_userland_proxy() -> bool:
     info = ask("GET", "/info")
-    if not is_older(info["ServerVersion"], REPORTING_VERSION):
-        return ["EnableUserlandProxy", "true"] in ((info.get("FirewallBackend") or {}).get("Info") or [])
+    backend = info.get("FirewallBackend")
+    if backend and not is_older(info["ServerVersion"], REPORTING_VERSION):
+        # An engine without the proxy leaves the entry out.
+        return ["EnableUserlandProxy", "true"] in (backend.get("Info") or [])
 
     try:
         settings = json.loads(DAEMON_JSON.read_text(encoding="utf-8"))

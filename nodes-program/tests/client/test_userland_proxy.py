@@ -14,16 +14,21 @@ OFF = '{"userland-proxy": false}'
         # The file was edited, but Docker was not restarted.
         ("29.10.2", REPORTED, OFF, True),
         ("29.10.2", {"Driver": "iptables"}, None, False),
+        ("29.10.2", None, None, True),
         ("29.4.0", {"Driver": "iptables"}, "{}", True),
         ("26.1.5+dfsg1", None, None, True),
         ("26.1.5+dfsg1", None, "", True),
         ("26.1.5+dfsg1", None, OFF, False),
     ],
 )
-def test_the_proxy_is_on_unless_it_is_seen_to_be_off(version, backend, settings, expected, tmp_path, monkeypatch):
+def test_the_proxy_is_on_unless_it_is_seen_to_be_off(
+    version, backend, settings, expected, tmp_path, monkeypatch
+):
     file = tmp_path / "daemon.json"
     if settings is not None:
         file.write_text(settings)
     monkeypatch.setattr(userland_proxy, "DAEMON_JSON", file)
-    monkeypatch.setattr(userland_proxy, "ask", lambda *_: {"ServerVersion": version, "FirewallBackend": backend})
+    monkeypatch.setattr(
+        userland_proxy, "ask", lambda *_: {"ServerVersion": version, "FirewallBackend": backend}
+    )
     assert userland_proxy.runs_userland_proxy() is expected

@@ -66,20 +66,27 @@ export interface Planner {
   close(): void;
 }
 
+/** What the same update does to the cluster before it deploys the stack. */
+export interface ClusterUpdate {
+  /** The value of `swarm.generation`, which tells the planner whether a recovery is about to begin. */
+  readonly generation?: number;
+  /** Whether all engines will run without Docker's userland proxy. */
+  readonly turnsProxyOff?: boolean;
+}
+
 /**
  * Starts the script on a manager that plans a deployment without applying it. A failure to start is reported by
  * `messages()`.
  * @param request - The input of the deployment script, unless a part of that input is not known yet.
- * @param generation - The value of `swarm.generation`, which tells the planner whether a recovery is about to begin.
  */
 export function startPlanner(
   stack: string,
   login: Login,
   request: string | undefined,
-  generation = 0,
+  { generation = 0, turnsProxyOff = false }: ClusterUpdate = {},
 ): Planner {
   const script = `for folder in ${PLACE} swarm-stacks/${stack}; do
-    [ ! -e $folder/preview-stack.py ] || exec ${WITH_DOCKER}timeout 60 python3 -ES $folder/preview-stack.py ${stack} ${generation}
+    [ ! -e $folder/preview-stack.py ] || exec ${WITH_DOCKER}timeout 60 python3 -ES $folder/preview-stack.py ${stack} ${generation}${turnsProxyOff ? " without-proxy" : ""}
   done; echo "its scripts are from an earlier version" >&2`;
   try {
     if (!request) throw new Error("an input is not known yet");

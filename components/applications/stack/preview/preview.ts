@@ -60,7 +60,8 @@ async function warnAboutExistingData(context: StackContext, request: Request): P
   const login = await known(context.connection);
   if (!login) return;
 
-  const planner = startPlanner(name, login, await known(request.json));
+  const turnsProxyOff = await known(context.cluster?.turnsProxyOff);
+  const planner = startPlanner(name, login, await known(request.json), { turnsProxyOff });
   try {
     const { warnings } = await planner.messages();
     for (const text of warnings) void log.warn(printable(text), parent);
@@ -92,7 +93,10 @@ async function startPlannerIfNeeded(
 
   const { login } = await context.history;
   if (!login || (await isUnchanged(context, attempt))) return undefined;
-  return startPlanner(context.name, login, await known(request), context.cluster?.generation);
+
+  const { cluster } = context;
+  const update = { generation: cluster?.generation, turnsProxyOff: await known(cluster?.turnsProxyOff) };
+  return startPlanner(context.name, login, await known(request), update);
 }
 
 /**

@@ -168,7 +168,9 @@ class SwarmLock:
             )
 
 
-def claim(volumes: Iterable[str], visible_names: Iterable[VisibleNames], ports: Iterable[PublishedPorts]) -> None:
+def claim(
+    volumes: Iterable[str], visible_names: Iterable[VisibleNames], ports: Iterable[PublishedPorts]
+) -> None:
     """Reserves this stack's volumes, network aliases, Traefik names and ports by writing them to a file that
     concurrent deployments read. The swarm's service specs do not show them while the stack's services have
     not been created yet or are still stopping."""

@@ -138,9 +138,12 @@ def has_released_ports(decided: Decisions, spec: ServiceSpec) -> bool:
     """Returns whether a service had these ports in the live release, or in the release before it, to which
     `git revert` returns."""
     releases = filter(None, (decided.facts.live, decided.facts.previous))
-    shapes = (release.services[spec.name].version.shape for release in releases if spec.name in release.services)
+    shapes = (
+        release.services[spec.name].version.shape for release in releases if spec.name in release.services
+    )
     return any(
-        shape.get("ports") == fingerprint(decided.swarm.created_at, shape_of(spec)["ports"]) for shape in shapes
+        shape.get("ports") == fingerprint(decided.swarm.created_at, shape_of(spec)["ports"])
+        for shape in shapes
     )
 
 

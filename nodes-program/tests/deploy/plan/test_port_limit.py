@@ -175,15 +175,18 @@ def test_a_recovery_is_not_refused():
     assert verdict(cluster_of(), media(500), is_recovery=True) == "warned"
 
 
-@pytest.mark.parametrize(("proxy", "warnings"), [(ON, 1), (OFF, 0), (UNKNOWN, 0)])
+@pytest.mark.parametrize(
+    ("proxy", "arguments", "warnings"),
+    [(ON, [], 1), (ON, ["0", "without-proxy"], 0), (OFF, [], 0), (UNKNOWN, [], 0)],
+)
 def test_the_preview_only_warns_because_its_update_may_turn_the_proxy_off(
-    proxy, warnings, monkeypatch, capsys
+    proxy, arguments, warnings, monkeypatch, capsys
 ):
     monkeypatch.setattr(
         "deploy.inspect.userland_proxy.read_userland_proxies", lambda ids, _: dict.fromkeys(ids, proxy)
     )
     monkeypatch.setattr("nodes.listening.read_listening_services", dict)
 
-    messages = preview_on(cluster_of(), media(101), monkeypatch, capsys)
+    messages = preview_on(cluster_of(), media(101), monkeypatch, capsys, *arguments)
     assert messages["refusals"] == []
     assert sum("would be refused, unless" in text for text in messages["warnings"]) == warnings

@@ -41,7 +41,10 @@ const FORGET_FIRST_BOOT =
   "rm -rf /etc/apt/apt.conf.d/52digitalocean-swarm* /etc/systemd/system/apt-daily-upgrade.service.d";
 
 /** @param maintain - Runs `up` with a new value of `maintenance`. */
-export async function updatesItself(world: World, maintain: (value: string) => Promise<unknown>): Promise<void> {
+export async function updatesItself(
+  world: World,
+  maintain: (value: string) => Promise<unknown>,
+): Promise<void> {
   await world.selection.once("archives", () => must(world, world.node("manager-0"), ADD_ARCHIVES));
   await sideBySide(world, { "daily-updates": node => eachValue(node, maintain) });
 }
@@ -87,7 +90,9 @@ async function dailyUpdate(node: DirectStack): Promise<string[]> {
   await node.onHost(`dpkg --install /srv/old/*.deb && rm -f /var/lib/apt/periodic/* ${log}`);
   for (const unit of ["apt-daily.service", "apt-daily-upgrade.service"]) {
     await node.onHost(`systemctl start --no-block ${unit}`);
-    await node.world.eventually(300, `${unit} to finish`, () => node.onHost("! systemctl list-jobs | grep apt-daily"));
+    await node.world.eventually(300, `${unit} to finish`, () =>
+      node.onHost("! systemctl list-jobs | grep apt-daily"),
+    );
     assert.equal(await node.onHost(`systemctl show --property Result --value ${unit}`), "success");
   }
 
