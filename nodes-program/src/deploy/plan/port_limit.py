@@ -186,8 +186,8 @@ def turn_off_advice(swarm: Swarm) -> str:
             " that in a pool's `daemon`. The change restarts Docker on one node after another"
         )
     return (
-        'turn the proxy off: add `"userland-proxy": false` to /etc/docker/daemon.json on each host, and'
-        " restart Docker on one host after another"
+        'turn the proxy off: add `"userland-proxy": false` to /etc/docker/daemon.json on each host.'
+        ' "Publish many ports" in docs/networking.md says how to apply that safely'
     )
 
 
