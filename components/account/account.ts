@@ -14,6 +14,11 @@ export interface Limits {
   readonly statusMessage: string;
 }
 
+interface VolumeIdentity {
+  readonly id: string;
+  readonly name: string;
+}
+
 /**
  * Queries the DigitalOcean account through the cluster's provider. The API token may lack the scope for a query; the
  * optional queries then log a warning and return `undefined`.
@@ -75,17 +80,21 @@ export class Account {
   }
 
   /** Returns whether a block volume exists. */
-  public hasVolume({
-    id,
-    name,
-  }: {
-    readonly id: string;
-    readonly name: string;
-  }): Promise<boolean | undefined> {
-    return optionalQuery(`the volume ${name}`, "block_storage:read", async () =>
-      (await orEmptyList(digitalocean.getVolume({ name }, this.opts), /no volumes found/)).some(
-        volume => volume.id === id,
-      ),
+  public hasVolume(volume: VolumeIdentity): Promise<boolean | undefined> {
+    return optionalQuery(
+      `the volume ${volume.name}`,
+      "block_storage:read",
+      async () => (await this.findVolume(volume)) !== undefined,
+    );
+  }
+
+  /** Returns a block volume's size in GiB, or `undefined` if the volume does not exist or the request fails. */
+  public sizeOfVolume(volume: VolumeIdentity): Promise<number | undefined> {
+    return optionalQuery(
+      `the size of the volume ${volume.name}`,
+      "block_storage:read",
+      async () => (await this.findVolume(volume))?.size,
+      "the volume is assumed to have the size in Pulumi's state",
     );
   }
 
@@ -144,6 +153,12 @@ export class Account {
       )
     )[0];
   }
+
+  /** The provider can look up a volume only by its name, which a newer volume may have taken. */
+  private async findVolume({ id, name }: VolumeIdentity): Promise<digitalocean.GetVolumeResult | undefined> {
+    const volumes = await orEmptyList(digitalocean.getVolume({ name }, this.opts), /no volumes found/);
+    return volumes.find(volume => volume.id === id);
+  }
 }
 
 const EXPIRED = `DigitalOcean responded with 401: ${TOKEN_EXPIRED}. ${RENEW_TOKEN}`;
@@ -165,17 +180,19 @@ async function requiredQuery<Result>(response: Promise<Result>): Promise<Result>
  *
  * @param what - Names the requested information in the warning.
  * @param scope - The scope that the API token needs for the request.
+ * @param consequence - Says in the warning what happens without the information.
  */
 async function optionalQuery<Result>(
   what: string,
   scope: string,
   query: () => Promise<Result>,
+  consequence = "droplets will be created or deleted without the checks that need this information",
 ): Promise<Result | undefined> {
   try {
     return await query();
   } catch (error) {
     void log.warn(
-      `could not read ${what} from DigitalOcean, so droplets will be created or deleted without the checks that need this information. ${explain(error, scope)}`,
+      `could not read ${what} from DigitalOcean, so ${consequence}. ${explain(error, scope)}`,
     );
     return undefined;
   }

@@ -25,3 +25,35 @@ export function lateOptions(choose: () => Promise<LateOptions>): pulumi.CustomRe
   };
   return { transforms: [addChosen] };
 }
+
+/** The options of a resource that decide which of its changes Pulumi ignores. */
+export interface IgnoreOptions {
+  readonly transformations: pulumi.ResourceTransformation[];
+  /** An input or a dependency of the resource must wait for this promise, because the list may change until then. */
+  readonly isDecided: Promise<void>;
+}
+
+/**
+ * Returns options that add the properties in `decided` to a resource's `ignoreChanges`.
+ *
+ * `ignoreChanges` cannot be a promise, and `transforms` fail under Pulumi's mocks. But the SDK reads the list only
+ * once the resource's inputs and dependencies have resolved, so this function edits the list until then. A transformation
+ * passes the list on, because the resource's constructor would copy a list in its options.
+ *
+ * @param fallback - The properties to ignore if a user's transformation copies the list before the decision.
+ */
+export function lateIgnoreChanges(
+  decided: Promise<readonly string[]>,
+  fallback: readonly string[] = [],
+): IgnoreOptions {
+  const ignoreChanges = [...fallback];
+  const ignore: pulumi.ResourceTransformation = ({ props, opts }) => {
+    ignoreChanges.unshift(...(opts.ignoreChanges ?? []));
+    return { props, opts: { ...opts, ignoreChanges } };
+  };
+
+  const isDecided = decided.then(properties => {
+    ignoreChanges.splice(ignoreChanges.length - fallback.length, fallback.length, ...properties);
+  });
+  return { transformations: [ignore], isDecided };
+}

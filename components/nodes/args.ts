@@ -143,15 +143,17 @@ export interface PoolOptions extends NodeOptions {
 /** A block storage volume. Each node of the pool gets its own volume with these settings. */
 export interface VolumeOptions {
   /**
-   * Size in GiB, 1 to 16384. Required unless `snapshot` or `existing` is set. A volume can grow in place, but cannot
-   * shrink. Its file system grows to the new size when the node is replaced, or when you run `resize2fs` on the node.
+   * Minimum size in GiB, 1 to 16384. Required unless `snapshot` or `existing` is set. A smaller volume grows in place,
+   * and a larger volume keeps its size. The file system grows when the node is replaced, or when you run `resize2fs` on
+   * the node.
    * @default the size of `snapshot`
    * @change applied
    */
   readonly size?: pulumi.Input<number>;
   /**
    * ID of a volume snapshot in this region. Each node's volume starts as a copy of the snapshot. Setting `snapshot` on
-   * a volume that already exists is refused, because its data would be lost. You can remove `snapshot` later if you set
+   * a volume that already exists is refused, because its data would be lost. If one node's volume was deleted,
+   * `snapshot` restores that volume, and the other nodes keep theirs. You can remove `snapshot` later if you set
    * `size`. @default none
    * @change refused
    */

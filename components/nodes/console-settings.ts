@@ -2,38 +2,23 @@
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { ExistingCluster } from "../account/existing-cluster";
+import { type IgnoreOptions, lateIgnoreChanges } from "../common/late-options";
 import { log } from "../common/log";
 import { known } from "../common/run";
 import { lastInputs } from "../last-state/read";
 import { lookUpNode, type WantedNode } from "./node";
 
-/** The options of a droplet that decide which of its changes Pulumi ignores. */
-export interface IgnoreOptions {
-  readonly transformations: pulumi.ResourceTransformation[];
-  /** The droplet must wait for this promise, because the list of ignored properties may still change until then. */
-  readonly isDecided: Promise<void>;
-}
-
 /**
  * Returns options that also ignore `backups`, unless the configuration sets `backups`, or did so in the droplet's
  * last update. So backups from the console stay on, and removing `backups: true` turns backups off.
- *
- * `ignoreChanges` cannot be a promise, and `transforms` fail under Pulumi's mocks. But the SDK reads the list only
- * once the droplet's dependencies have resolved, so this function edits the list until then. A transformation
- * passes the list on, because the droplet's constructor would copy a list in its options.
  */
 export function ignoreUnsetBackups(node: WantedNode, found: Promise<ExistingCluster>): IgnoreOptions {
   if (node.droplet.backups !== undefined) return { transformations: [], isDecided: Promise.resolve() };
 
-  const ignoreChanges = ["backups"];
-  const ignore: pulumi.ResourceTransformation = ({ props, opts }) => {
-    ignoreChanges.unshift(...(opts.ignoreChanges ?? []));
-    return { props, opts: { ...opts, ignoreChanges } };
-  };
-  const isDecided = found.then(async existingCluster => {
-    if (await hadBackupsSetting(node, existingCluster)) ignoreChanges.pop();
-  });
-  return { transformations: [ignore], isDecided };
+  const ignored = found.then(async existingCluster =>
+    (await hadBackupsSetting(node, existingCluster)) ? [] : ["backups"],
+  );
+  return lateIgnoreChanges(ignored, ["backups"]);
 }
 
 /** Returns whether the last update passed `backups` to a node's droplet. A refresh adds no key to the inputs. */

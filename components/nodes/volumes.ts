@@ -1,14 +1,16 @@
 import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 
+import type { ExistingCluster } from "../account/existing-cluster";
 import { UserError } from "../common/errors";
 import { log } from "../common/log";
 import { integer, type Reader, type Report } from "../common/reader";
 import { SLOW_DELETES } from "../common/slow-deletes";
-import type { LastCluster } from "../last-state/cluster";
+import type { LastCluster, VolumeOutputs } from "../last-state/cluster";
 import type { VolumeOptions } from "./args";
 import { deletedVolumeMessage, type MissingVolume } from "./missing-volumes";
 import type { Volumes, WantedNode } from "./node";
+import { minimumSize } from "./volume-size";
 
 /**
  * The valid format of a volume's name. The name is used as the mount folder and as the ext4 label, which is limited to
@@ -147,13 +149,14 @@ export function hasPersistentDockerVolumes({ volumes = {} }: WantedNode): boolea
 }
 
 /**
- * The context for creating a node's volumes: the cluster's name and region, its Pulumi state from the last update, and
- * the volumes that were detached or deleted outside of Pulumi.
+ * The context for creating a node's volumes: the cluster's name and region, its Pulumi state from the last update, its
+ * account, and the volumes that were detached or deleted outside of Pulumi.
  */
 export interface VolumeSite {
   readonly cluster: string;
   readonly region: pulumi.Input<string>;
   readonly last: Promise<LastCluster>;
+  readonly found: Promise<ExistingCluster>;
   readonly missing: Promise<readonly MissingVolume[]>;
 }
 
@@ -244,51 +247,53 @@ const argumentPath = ({ pool }: WantedNode, name: string): string => `workers.${
 function createVolume(
   node: WantedNode,
   name: string,
-  { cluster, region, last, missing }: VolumeSite,
+  site: VolumeSite,
   opts: pulumi.CustomResourceOptions,
 ): digitalocean.Volume {
   const { size, snapshot } = node.volumes?.[name] ?? {};
-  const names = volumeNames(cluster, node, name);
+  const names = volumeNames(site.cluster, node, name);
   const [resource, ...former] = names;
 
-  const sizeFrom = async (id: string): Promise<pulumi.Input<number>> => {
-    const { volumes } = await last;
-    const savedVolume = names.map(candidate => volumes.get(candidate)).find(Boolean);
-    // If the volume already exists, take its size from the Pulumi state instead of looking up the snapshot's size,
-    // because the snapshot may have been deleted since the volume was created.
-    const savedSize = (await missing).some(lost => lost.isDeleted && lost.id === savedVolume?.id)
-      ? undefined
-      : savedVolume?.size;
-    return size ?? savedSize ?? digitalocean.VolumeSnapshot.get(resource, id, {}, opts).minDiskSize;
-  };
-
+  const saved = savedVolume(names, site);
+  const minimum = minimumSize({ resource, size, snapshot, saved }, site.found, opts);
   const content =
     snapshot === undefined
-      ? { size: size ?? 0, initialFilesystemType: "ext4", initialFilesystemLabel: name }
-      : { snapshotId: snapshot, size: pulumi.output(snapshot).apply(id => pulumi.output(sizeFrom(id))) };
+      ? { initialFilesystemType: "ext4", initialFilesystemLabel: name }
+      : { snapshotId: snapshot };
 
   const volume = new digitalocean.Volume(
     resource,
-    { region, ...content },
+    { region: site.region, size: minimum.size, ...content },
     {
       ...opts,
       ignoreChanges: REPLACING_PROPERTIES,
+      transformations: minimum.transformations,
       customTimeouts: SLOW_DELETES,
       aliases: former.map(formerName => ({ name: formerName })),
     },
   );
 
-  if (snapshot !== undefined && size !== undefined) warnIfSmaller(argumentPath(node, name), volume, size);
+  if (snapshot !== undefined && size !== undefined) warnIfSmaller(argumentPath(node, name), volume, size, saved);
   return volume;
 }
 
+/** Returns the volume that has one of these resource names in the last Pulumi state, unless the volume was deleted. */
+async function savedVolume(
+  names: readonly string[],
+  { last, missing }: VolumeSite,
+): Promise<Partial<VolumeOutputs> | undefined> {
+  const [{ volumes }, missingVolumes] = await Promise.all([last, missing]);
+  const saved = names.map(name => volumes.get(name)).find(Boolean);
+  return missingVolumes.some(({ id, isDeleted }) => isDeleted && id === saved?.id) ? undefined : saved;
+}
+
 /**
- * Warns if a restored volume is smaller than `size`. DigitalOcean always creates the volume with the size of its
+ * Warns if this update has restored a volume that is smaller than `size`. DigitalOcean always creates the volume with the size of its
  * snapshot, and only the next `pulumi up` resizes it.
  */
-function warnIfSmaller(path: string, volume: digitalocean.Volume, size: pulumi.Input<number>): void {
-  pulumi.all([volume.size, size]).apply(([actualSize, desiredSize]) => {
-    if (actualSize < desiredSize)
+function warnIfSmaller(path: string, volume: digitalocean.Volume, size: pulumi.Input<number>, saved: Promise<object | undefined>): void {
+  pulumi.all([volume.size, size]).apply(async ([actualSize, desiredSize]) => {
+    if (actualSize < desiredSize && !(await saved))
       void log.warn(
         `${path} was created with the size of its snapshot, ${actualSize} GiB. Run \`pulumi up\` again to resize the volume to ${desiredSize} GiB. To grow the file system afterwards, change \`revision\`, which replaces the node`,
         volume,

@@ -96,6 +96,12 @@ const RULES: readonly Rule[] = [
     errors: [/pending event/],
     advice: () => "DigitalOcean is still busy with an earlier request. In a minute, run `pulumi up`",
   },
+  {
+    types: ["Volume"],
+    errors: [/Error resizing volume.* 422 /, /can only be expanded/],
+    advice: () =>
+      "If the block volume was grown outside of Pulumi, run `pulumi refresh`, and then `pulumi up`",
+  },
   // The provider repeats a request after a server error. If the first request has taken effect, the second is refused.
   {
     types: ["Droplet"],
