@@ -99,10 +99,30 @@ async function namesOfKeptVolumes(
       const deleted = missing.filter(
         gone => gone.isDeleted && gone.node.pool === node.pool && gone.key === key,
       );
-      await refuseReplacement(node, key, last.volumes.get(name) ?? {}, deleted);
+      const pool = nodes.filter(other => other.pool === node.pool);
+      const snapshots = appliedSnapshots(pool, key, existingCluster);
+      await refuseReplacement(node, key, last.volumes.get(name) ?? {}, deleted, snapshots);
       keptNames.add(name);
     }
   return keptNames;
+}
+
+/**
+ * Returns the values of `snapshot` that a pool's volumes of one name have been deployed with: the snapshots that those
+ * volumes came from, and the argument's value in the last update. The node that was restored may have left since.
+ */
+function appliedSnapshots(
+  pool: readonly WantedNode[],
+  key: string,
+  { cluster, last }: ExistingCluster,
+): string[] {
+  const names = pool.flatMap(node => volumeNames(cluster, node, key));
+  const origins = names.flatMap(name => last.volumes.get(name)?.snapshotId ?? []);
+  const settings = [...last.savedNodes.values()]
+    .flatMap(({ volumes }) => volumes)
+    .filter(({ resource }) => names.includes(resource))
+    .flatMap(({ snapshot }) => snapshot ?? []);
+  return [...origins, ...settings];
 }
 
 /**
@@ -162,19 +182,21 @@ function isCreatedByCluster({ initialFilesystemType, snapshotId }: Partial<Volum
  * @param key - The volume's name in the node's `volumes`.
  * @param savedVolume - The volume in the last Pulumi state.
  * @param deleted - The pool's volumes of this name that were deleted outside of Pulumi.
+ * @param snapshots - The values of `snapshot` that the pool has been deployed with.
  */
 async function refuseReplacement(
   node: WantedNode,
   key: string,
   savedVolume: Partial<VolumeOutputs>,
   deleted: readonly MissingVolume[],
+  snapshots: readonly string[],
 ): Promise<void> {
   if (deleted.some(({ id }) => id === savedVolume.id)) return;
 
   const { snapshot, existing } = node.volumes?.[key] ?? {};
   // `snapshot` also restores one node's deleted volume, and can be set only for the whole pool. The other nodes ignore it.
-  const hasOtherSnapshot =
-    deleted.length === 0 && ((await known(snapshot)) ?? savedVolume.snapshotId) !== savedVolume.snapshotId;
+  const snapshotId = await known(snapshot);
+  const hasOtherSnapshot = deleted.length === 0 && snapshotId !== undefined && !snapshots.includes(snapshotId);
   const hasOtherId = ((await known(existing)) ?? savedVolume.id) !== savedVolume.id;
   if (hasOtherId && !isCreatedByCluster(savedVolume))
     await requireExport(`whether it would delete the block volume ${node.name}-${key}`);

@@ -36,8 +36,17 @@ export interface SavedNode {
   readonly dropletId: string;
   /** The node's `revision`. LEGACY: absent in states written by earlier releases. */
   readonly revision?: string;
-  /** The volumes that were attached to the droplet. `resource` is the volume's Pulumi resource name. */
-  readonly volumes: readonly { readonly resource: string; readonly id: string; readonly name: string }[];
+  /** The volumes that were attached to the droplet. */
+  readonly volumes: readonly AttachedVolume[];
+}
+
+interface AttachedVolume {
+  /** The volume's Pulumi resource name. */
+  readonly resource: string;
+  readonly id: string;
+  readonly name: string;
+  /** The argument `snapshot` in that update. The volume may be older than the argument. LEGACY: absent up to 0.13.0. */
+  readonly snapshot?: string;
 }
 
 /** A reserved IP that was assigned to a node in the last update. */

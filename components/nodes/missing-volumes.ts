@@ -26,7 +26,7 @@ export function deletedVolumeMessage({ node, key, names: [name] }: MissingVolume
   const ways =
     node.volumes?.[key]?.existing === undefined
       ? [
-          `  - Restore a snapshot: set \`${path}.snapshot\` to the snapshot's ID.`,
+          `  - Restore a snapshot: set \`${path}.snapshot\` to the snapshot's ID. Other nodes keep their volumes, but each later new volume of the pool starts from that snapshot too, until you remove the setting.`,
           `  - Start with an empty volume: add "${entry}" to \`deleteData\`.`,
         ]
       : [`  - Set \`${path}.existing\` to the id of another volume.`, "  - Remove the volume from the pool."];

@@ -2,7 +2,6 @@ import * as digitalocean from "@pulumi/digitalocean";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 
-import type { ExistingCluster } from "../account/existing-cluster";
 import { newResourceRetries } from "../account/retries";
 import { UserError } from "../common/errors";
 import { known } from "../common/run";
@@ -38,7 +37,6 @@ export interface NodePoolArgs extends VolumeSite, AddressSearch {
   readonly nodes: readonly WantedNode[];
   /** The image of the nodes that have no `image`. */
   readonly defaultImage: Promise<string>;
-  readonly found: Promise<ExistingCluster>;
   /** @default the region's default VPC */
   readonly vpcId?: pulumi.Input<string>;
   readonly tags: pulumi.Input<pulumi.Input<string>[]>;
@@ -289,7 +287,14 @@ function nodeToSave(
   disks: readonly Disk[],
   site: VolumeSite,
 ): pulumi.Output<SavedNode> {
-  const volumes = pulumi.all(disks.map(({ resource, volume: { id, name } }) => ({ resource, id, name })));
+  const volumes = pulumi.all(
+    disks.map(({ name: key, resource, volume: { id, name } }) => ({
+      resource,
+      id,
+      name,
+      snapshot: node.volumes?.[key]?.snapshot,
+    })),
+  );
   const dropletId = droplet.id.apply(async id => {
     const missingVolumes = (await site.missing).filter(volume => volume.dropletId === id);
     if (missingVolumes.length > 0) throw new UserError(missingVolumes.map(missingVolumeMessage).join("\n"));
