@@ -159,3 +159,20 @@ test.each([
   ).toMatchObject({ code: 0 });
   expect(host.calls().some(call => call.startsWith("e2fsck"))).toBe(grows);
 });
+
+test.each([
+  ["grows", 0, ""],
+  ["cannot grow", 1, "keeps its size"],
+])("a droplet boots with an XFS file system that %s", async (_, status, message) => {
+  const host = new FakeHost()
+    .write("bin/blkid", "#!/bin/bash\necho xfs")
+    .write("bin/growfs", `#!/bin/bash\necho "growing $1"; exit ${status}`);
+  for (const name of ["findmnt", "readlink", "mountpoint"]) host.install(name);
+  const script = readFileSync(path.join(SCRIPTS, "boot/volumes.sh"), "utf8");
+  const env = { MNT: host.path("mnt"), GROWFS: "growfs" };
+  expect(await host.write("fstab", "").bash(["-c", script, "volumes", "data=one"], "", env)).toEqual({
+    code: 0,
+    stdout: `growing ${host.path("mnt")}/data\n`,
+    stderr: expect.stringContaining(message) as string,
+  });
+});

@@ -8,11 +8,12 @@ DEVICES=${DEVICES:-/dev/disk/by-id}
 FSTAB=${FSTAB:-/etc/fstab}
 MNT=${MNT:-/mnt}
 DAEMON_JSON=${DAEMON_JSON:-/etc/docker/daemon.json}
+GROWFS=${GROWFS:-/lib/systemd/systemd-growfs}
 PATIENCE=${PATIENCE:-60}
 OPTIONS=noatime,nofail,x-systemd.before=docker.service,x-systemd.required-by=docker.service
 
 main() {
-  local pair folder device type options
+  local pair folder device type options to_grow=()
   for pair in "$@"; do
     folder=$MNT/${pair%%=*} device=$DEVICES/scsi-0DO_Volume_${pair#*=} options=$OPTIONS
     until type=$(blkid --probe --output value --match-tag TYPE "$device") && [[ $type ]]; do
@@ -24,13 +25,17 @@ main() {
     done
     # A volume restored from a snapshot has the same UUID as the original, and XFS refuses to mount a duplicate UUID.
     [[ $type != xfs ]] || options+=,nouuid
-    [[ $type != ext4 || $(mount_points "$device") ]] || grow "$device"
+    if [[ $type == ext4 && ! $(mount_points "$device") ]]; then grow "$device"; else to_grow+=("$folder"); fi
     mkdir -p "$folder"
     grep -q " $folder " "$FSTAB" || echo "$device $folder $type $options 0 2" >>"$FSTAB"
   done
   systemctl daemon-reload
   for folder in "${@%%=*}"; do
     mountpoint -q "$MNT/$folder" || mount "$MNT/$folder"
+  done
+  # XFS grows only while it is mounted, and systemd-growfs needs no xfsprogs. The node also works with the former size.
+  for folder in "${to_grow[@]}"; do
+    "$GROWFS" "$folder" || echo "the file system at $folder keeps its size" >&2
   done
   [[ -z ${DOCKER_VOLUMES:-} ]] || hold_docker_volumes "$MNT/$DOCKER_VOLUMES"
 }
@@ -59,7 +64,7 @@ wait_or_fail() {
 
 mount_points() { findmnt --noheadings --output TARGET --source "$(readlink -f "$1")" || true; }
 
-# grow DEVICE: grows the file system to its volume's size, after the check that resize2fs requires.
+# grow DEVICE: grows an unmounted ext4 file system to its volume's size, after the check that resize2fs requires.
 grow() {
   local size
   size=$(dumpe2fs -h "$1" 2>/dev/null | awk -F: '/^Block count:/ { n = $2 } /^Block size:/ { printf "%.0f", n * $2 }')

@@ -65,9 +65,31 @@ how_to_free() {
   for folder in $(block_volume_folders); do
     mountpoint -q "$folder" || continue
     [[ $(stat --format %d "$folder") == "$(stat --format %d "$2")" ]] || continue
-    echo "Raise the volume's \`size\`, run \`pulumi up\`, then \`resize2fs \$(findmnt --noheadings --output SOURCE $folder)\` on $1"
+    how_to_grow "$1" "$folder"
     return
   done
   local -r prune='docker container prune --force --filter label=com.docker.swarm.task.id; docker image prune --force; docker system df'
   echo "This removes untagged images and stopped tasks with their files, keeps all volumes, and shows what is left: \`digitalocean-swarm ssh $1 '$prune'\`. If your data needs the space, raise the pool's \`size\`, and run \`digitalocean-swarm replace $1\`"
+}
+
+# how_to_grow NODE FOLDER: prints advice on growing the block volume at FOLDER. A node does not know whether its volume is
+# `existing`, so the advice must work for such a volume too.
+how_to_grow() {
+  local device type command volume_bytes file_system_bytes
+  read -r device type < <(awk -v folder="$2" '$1 !~ /^#/ && $2 == folder { print $1, $3 }' "${FSTAB:-/etc/fstab}")
+  # Unlike xfs_growfs, systemd-growfs is on every node.
+  if [[ $type == ext? ]]; then command="resize2fs $device"; else command="/lib/systemd/systemd-growfs $2"; fi
+  command="\`digitalocean-swarm ssh $1 $command\`"
+  volume_bytes=$(blockdev --getsize64 "$device" 2>/dev/null) || volume_bytes=0
+  file_system_bytes=$(($(stat --file-system --format '%b * %S' "$2")))
+
+  local -r volume=${device##*scsi-0DO_Volume_} gib=$((volume_bytes / 2 ** 30))
+  local beyond=''
+  ((gib == 0)) || beyond=" beyond $gib GiB"
+  # A file system's own structures take less than a tenth of its volume.
+  if ((file_system_bytes * 10 < volume_bytes * 9)); then
+    echo "The block volume $volume already has $gib GiB, but its file system is smaller. Grow the file system: $command"
+  else
+    echo "Grow the block volume $volume$beyond, in DigitalOcean's control panel or with \`doctl compute volume-action resize\`. If the volume has a \`size\`, you can instead raise that setting, and run \`pulumi up\`. Then grow the file system: $command"
+  fi
 }

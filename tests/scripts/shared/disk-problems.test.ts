@@ -29,3 +29,28 @@ test("a problem that needs a restart has the key by which `status` finds it, and
     /^mount \/mnt\/absent\tRun `digitalocean-swarm status`.*\nstuck \/\tRun `digitalocean-swarm status`.*\n$/,
   );
 });
+
+describe("the advice for a full block volume with a file system of 0.95 GiB", () => {
+  const RESIZE2FS = "`digitalocean-swarm ssh db-0 resize2fs /dev/disk/by-id/scsi-0DO_Volume_rows`";
+  const GROWFS = "`digitalocean-swarm ssh db-0 /lib/systemd/systemd-growfs /mnt/data`";
+
+  test.each([
+    ["ext4", `echo ${2 ** 30}`, /^Grow the block volume rows beyond 1 GiB, in DigitalOcean's/, RESIZE2FS],
+    ["xfs", `echo ${2 ** 30}`, /^Grow the block volume rows beyond 1 GiB, in DigitalOcean's/, GROWFS],
+    ["ext4", `echo ${3 * 2 ** 30}`, /^The block volume rows already has 3 GiB/, RESIZE2FS],
+    ["ext4", "exit 1", /^Grow the block volume rows, in DigitalOcean's/, RESIZE2FS],
+  ])("fits %s, if blockdev does `%s`", async (type, blockdev, firstStep, lastStep) => {
+    const host = new FakeHost()
+      .write("bin/df", "#!/bin/sh\necho 'head\nvdb 9 95% 5% /mnt/data'")
+      .write("bin/stat", `#!/bin/sh\n[ "$1" = --file-system ] && echo '249000 * 4096' || echo 7`)
+      .write("bin/blockdev", `#!/bin/sh\n${blockdev}`)
+      .write("fstab", `/dev/disk/by-id/scsi-0DO_Volume_rows /mnt/data ${type} noatime 0 2\n`);
+    host.install("mountpoint");
+    const script = `. ${SCRIPTS}/shared/disk-problems.sh; disk_problems db-0 /var/lib/docker | cut -f 4`;
+
+    const { stdout } = await host.bash(["-c", script], "", { FSTAB: host.path("fstab") });
+
+    expect(stdout).toMatch(firstStep);
+    expect(stdout).toContain(`the file system: ${lastStep}\n`);
+  });
+});

@@ -2,11 +2,15 @@
 
 import shlex
 from collections.abc import Collection, Iterator
+from typing import Optional
 
 from deploy.apply.monitor import Monitor
 from deploy.plan.operations import Action, Plan, Role
+from model.labels import PERSISTENT_LABEL
+from model.mounts import is_on_device, is_path, mounts_of, names_of
 from model.service import Lifecycle
-from model.spec import Restart
+from model.spec import Restart, ServiceSpec
+from model.swarm import Node
 from nodes.observed import ports_of, why_unobserved
 from shared.service_labels import INGRESS_LABEL, LIFECYCLE_LABEL
 
@@ -18,19 +22,52 @@ OUTCOME_BY_RESTART_POLICY = {
 
 
 def half_initialized_warnings(monitor: Monitor, plan: Plan) -> Iterator[str]:
-    """Warns of each database that has exited on a new volume. Its next task skips the initialization."""
-    new_volumes = {label.name for label in plan.data_labels if label.is_new}
-    new_volumes -= {source.volume for source in plan.copies}
+    """Warns of each database that has exited on a new volume or path. Its next task skips the initialization.
+    A new database on the mount point of a block volume gets its warning at each attempt."""
+    new_data = {label.name for label in plan.data_labels if label.is_new}
+    new_data -= {source.volume for source in plan.copies}
     for name, watched in sorted(monitor.watched.items()):
         task = next((task for task in watched.exits.values() if task.has_container), None)
-        if task and watched.plan.role is Role.DATABASE:
-            why = "its health check failed" if monitor.is_unhealthy(task) else task.error or "status 0"
-            for volume in sorted(watched.spec.data & new_volumes):
+        if not task or watched.plan.role is not Role.DATABASE:
+            continue
+
+        why = "its health check failed" if monitor.is_unhealthy(task) else task.error or "status 0"
+        exited = f"{name} has exited during its first start ({why})"
+        node = monitor.swarm.node(task.node_id)
+        for data in sorted(watched.spec.data):
+            if node and is_mount_point(data, node):
+                if data in new_data or watched.plan.action is Action.CREATE:
+                    yield f"{exited}. {mount_point_advice(name, data, node)}"
+            elif data in new_data:
                 yield (
-                    f"{name} has exited during its first start ({why}), so {volume} may be half initialized."
-                    f" If you need none of the volume's data, start again: fix the cause, deploy without"
-                    f" {name}, and run `digitalocean-swarm volumes remove {shlex.quote(volume)}`"
+                    f"{exited}, so {data} may be half initialized. If you need none of its data, start again:"
+                    f" fix the cause, deploy without {name}, and {how_to_empty(watched.spec, data, node)}"
                 )
+
+
+def is_mount_point(data: str, node: Node) -> bool:
+    """Returns whether a volume or path is the top folder of one of a node's block volumes."""
+    return data.startswith("/mnt/") and data in node.labels.get(PERSISTENT_LABEL, "").split()
+
+
+def mount_point_advice(service: str, path: str, node: Node) -> str:
+    """Returns advice for a database whose folder is a mount point. PostgreSQL's log says to empty it."""
+    subfolder = shlex.quote(f"{path}/{service}")
+    return (
+        f"{path} is the mount point of a block volume, and some databases refuse that folder because it is"
+        " not empty. Do not empty it: it can hold other data, such as all Docker volumes of the node."
+        f" If {service} has no data there yet, run `digitalocean-swarm ssh {node.name or node.hostname} mkdir"
+        f" {subfolder}`, and mount that subfolder instead"
+    )
+
+
+def how_to_empty(spec: ServiceSpec, data: str, node: Optional[Node]) -> str:
+    """Returns the step that deletes a service's files in a volume or path. `volumes remove` keeps the files
+    of a host path or a device, where other programs may have files too."""
+    on_devices = names_of([mount for mount in mounts_of(spec.body) if is_on_device(mount)])
+    if is_path(data) or data in on_devices:
+        return f"delete the files that {spec.name} has created in {data} on {node.title if node else 'its node'}"
+    return f"run `digitalocean-swarm volumes remove {shlex.quote(data)}`"
 
 
 def restarting_worker_warnings(monitor: Monitor) -> Iterator[str]:

@@ -9,6 +9,7 @@ import { stacks, withStacks } from "../../fixtures/with-stacks";
 import { keeper } from "../../fixtures/workloads";
 import type { Scenario } from "../../runner/scenario";
 import { failing, type World } from "../../runner/world";
+import { GROWN_AND_RESTORED } from "./block-volume-cases";
 
 const data = { size: 1 };
 const LOST = /would delete a block volume with its data, so nothing is deleted: db-0-data/;
@@ -107,4 +108,5 @@ export const BLOCK_DATA: readonly Scenario[] = [
     await world.up({ ...pool(lasting, { revision: "r4" }), deleteData: ["/srv/"] });
     await hasFile(world, "shop_db");
   }),
+  GROWN_AND_RESTORED,
 ];
