@@ -191,9 +191,7 @@ async function optionalQuery<Result>(
   try {
     return await query();
   } catch (error) {
-    void log.warn(
-      `could not read ${what} from DigitalOcean, so ${consequence}. ${explain(error, scope)}`,
-    );
+    void log.warn(`could not read ${what} from DigitalOcean, so ${consequence}. ${explain(error, scope)}`);
     return undefined;
   }
 }

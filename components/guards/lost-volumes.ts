@@ -196,7 +196,8 @@ async function refuseReplacement(
   const { snapshot, existing } = node.volumes?.[key] ?? {};
   // `snapshot` also restores one node's deleted volume, and can be set only for the whole pool. The other nodes ignore it.
   const snapshotId = await known(snapshot);
-  const hasOtherSnapshot = deleted.length === 0 && snapshotId !== undefined && !snapshots.includes(snapshotId);
+  const hasOtherSnapshot =
+    deleted.length === 0 && snapshotId !== undefined && !snapshots.includes(snapshotId);
   const hasOtherId = ((await known(existing)) ?? savedVolume.id) !== savedVolume.id;
   if (hasOtherId && !isCreatedByCluster(savedVolume))
     await requireExport(`whether it would delete the block volume ${node.name}-${key}`);

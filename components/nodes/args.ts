@@ -151,10 +151,10 @@ export interface VolumeOptions {
    */
   readonly size?: pulumi.Input<number>;
   /**
-   * ID of a volume snapshot in this region. Each node's volume starts as a copy of the snapshot. Setting `snapshot` on
-   * a volume that already exists is refused, because its data would be lost. If one node's volume was deleted,
-   * `snapshot` restores that volume, and the other nodes keep theirs. You can remove `snapshot` later if you set
-   * `size`. @default none
+   * ID of a volume snapshot in this region. Each node's volume starts as a copy of the snapshot. `snapshot` never changes
+   * a volume that exists, so setting it on such a volume is refused. If one node's volume was deleted, `snapshot`
+   * restores that volume, and the other nodes keep theirs. You can remove `snapshot` later if you set `size`.
+   * @default none
    * @change refused
    */
   readonly snapshot?: pulumi.Input<string>;

@@ -63,5 +63,7 @@ async function sizeOfSnapshot(
   opts: pulumi.CustomResourceOptions,
 ): Promise<number | undefined> {
   // `known` keeps the lookup out of the volume's dependencies, which must be the same in a preview that lacks the ID.
-  return id === undefined ? undefined : known(digitalocean.VolumeSnapshot.get(resource, id, {}, opts).minDiskSize);
+  return id === undefined
+    ? undefined
+    : known(digitalocean.VolumeSnapshot.get(resource, id, {}, opts).minDiskSize);
 }

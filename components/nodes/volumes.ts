@@ -273,7 +273,8 @@ function createVolume(
     },
   );
 
-  if (snapshot !== undefined && size !== undefined) warnIfSmaller(argumentPath(node, name), volume, size, saved);
+  if (snapshot !== undefined && size !== undefined)
+    warnIfSmaller(argumentPath(node, name), volume, size, saved);
   return volume;
 }
 
@@ -291,7 +292,12 @@ async function savedVolume(
  * Warns if this update has restored a volume that is smaller than `size`. DigitalOcean always creates the volume with the size of its
  * snapshot, and only the next `pulumi up` resizes it.
  */
-function warnIfSmaller(path: string, volume: digitalocean.Volume, size: pulumi.Input<number>, saved: Promise<object | undefined>): void {
+function warnIfSmaller(
+  path: string,
+  volume: digitalocean.Volume,
+  size: pulumi.Input<number>,
+  saved: Promise<object | undefined>,
+): void {
   pulumi.all([volume.size, size]).apply(async ([actualSize, desiredSize]) => {
     if (actualSize < desiredSize && !(await saved))
       void log.warn(

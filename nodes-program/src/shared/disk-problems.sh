@@ -79,7 +79,7 @@ how_to_grow() {
   read -r device type < <(awk -v folder="$2" '$1 !~ /^#/ && $2 == folder { print $1, $3 }' "${FSTAB:-/etc/fstab}")
   # Unlike xfs_growfs, systemd-growfs is on every node.
   if [[ $type == ext? ]]; then command="resize2fs $device"; else command="/lib/systemd/systemd-growfs $2"; fi
-  command="\`digitalocean-swarm ssh $1 $command\`"
+  command="\`digitalocean-swarm ssh $1 sudo $command\`"
   volume_bytes=$(blockdev --getsize64 "$device" 2>/dev/null) || volume_bytes=0
   file_system_bytes=$(($(stat --file-system --format '%b * %S' "$2")))
 

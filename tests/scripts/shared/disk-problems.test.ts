@@ -31,8 +31,8 @@ test("a problem that needs a restart has the key by which `status` finds it, and
 });
 
 describe("the advice for a full block volume with a file system of 0.95 GiB", () => {
-  const RESIZE2FS = "`digitalocean-swarm ssh db-0 resize2fs /dev/disk/by-id/scsi-0DO_Volume_rows`";
-  const GROWFS = "`digitalocean-swarm ssh db-0 /lib/systemd/systemd-growfs /mnt/data`";
+  const RESIZE2FS = "`digitalocean-swarm ssh db-0 sudo resize2fs /dev/disk/by-id/scsi-0DO_Volume_rows`";
+  const GROWFS = "`digitalocean-swarm ssh db-0 sudo /lib/systemd/systemd-growfs /mnt/data`";
 
   test.each([
     ["ext4", `echo ${2 ** 30}`, /^Grow the block volume rows beyond 1 GiB, in DigitalOcean's/, RESIZE2FS],

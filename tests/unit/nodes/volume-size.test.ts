@@ -20,7 +20,7 @@ async function resized(data: VolumeOptions, realSize: () => number, options: Moc
   return {
     to: ignoreChanges.includes("size") ? undefined : inputs.size,
     queries: world.calls.filter(({ name }) => name === "getVolume").length,
-    warnings: world.warnings,
+    warnings: world.warnings.filter(text => text.includes("volume")),
   };
 }
 

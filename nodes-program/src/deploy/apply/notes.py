@@ -13,6 +13,7 @@ from model.spec import Restart, ServiceSpec
 from model.swarm import Node
 from nodes.observed import ports_of, why_unobserved
 from shared.service_labels import INGRESS_LABEL, LIFECYCLE_LABEL
+from shared.words import on_node
 
 OUTCOME_BY_RESTART_POLICY = {
     Restart.ANY: "it runs again, even after status 0",
@@ -52,12 +53,11 @@ def is_mount_point(data: str, node: Node) -> bool:
 
 def mount_point_advice(service: str, path: str, node: Node) -> str:
     """Returns advice for a database whose folder is a mount point. PostgreSQL's log says to empty it."""
-    subfolder = shlex.quote(f"{path}/{service}")
+    command = on_node(node.name or node.hostname, shlex.join(["sudo", "mkdir", "-p", f"{path}/{service}"]))
     return (
         f"{path} is the mount point of a block volume, and some databases refuse that folder because it is"
         " not empty. Do not empty it: it can hold other data, such as all Docker volumes of the node."
-        f" If {service} has no data there yet, run `digitalocean-swarm ssh {node.name or node.hostname} mkdir"
-        f" {subfolder}`, and mount that subfolder instead"
+        f" If {service} has no data there yet, run `{command}`, and mount that subfolder instead"
     )
 
 
@@ -66,7 +66,9 @@ def how_to_empty(spec: ServiceSpec, data: str, node: Optional[Node]) -> str:
     of a host path or a device, where other programs may have files too."""
     on_devices = names_of([mount for mount in mounts_of(spec.body) if is_on_device(mount)])
     if is_path(data) or data in on_devices:
-        return f"delete the files that {spec.name} has created in {data} on {node.title if node else 'its node'}"
+        return (
+            f"delete the files that {spec.name} has created in {data} on {node.title if node else 'its node'}"
+        )
     return f"run `digitalocean-swarm volumes remove {shlex.quote(data)}`"
 
 

@@ -1,6 +1,7 @@
 """The advice for a database that exits during its first start fits the kind of its storage."""
 
 from dataclasses import replace
+from types import SimpleNamespace
 from unittest.mock import Mock
 
 import pytest
@@ -11,7 +12,9 @@ from model.labels import PERSISTENT_LABEL
 
 ON_DEVICE = {"disk": {"driver_opts": {"type": "xfs", "device": "/dev/sdb"}}}
 BOUND = {"bound": {"driver_opts": {"type": "none", "o": "bind", "device": "/mnt/data"}}}
-SUBFOLDER = "run `digitalocean-swarm ssh n0 mkdir /mnt/data/shop_db`, and mount that subfolder instead"
+SUBFOLDER = (
+    "run `digitalocean-swarm ssh n0 'sudo mkdir -p /mnt/data/shop_db'`, and mount that subfolder instead"
+)
 
 
 def with_block_volume():
@@ -25,7 +28,7 @@ def warnings_after_exit(cluster, source, image="postgres:17"):
     plan = cluster.deploy(request({"db": service(source, image=image)}, volumes={**ON_DEVICE, **BOUND}))
     planned = plan.services["shop_db"]
     task = Mock(has_container=True, error="task: non-zero exit (1)", node_id="n0")
-    watched = Mock(exits={"task": task}, plan=planned, spec=planned.spec)
+    watched = SimpleNamespace(exits={"task": task}, plan=planned, spec=planned.spec)
     monitor = Mock(watched={"shop_db": watched}, swarm=cluster.swarm, is_unhealthy=lambda _: False)
     return list(half_initialized_warnings(monitor, plan))
 

@@ -39,7 +39,11 @@ test.each([
     "actions: 422 (request) Droplet is already assigned to another reserved IP.",
     "adopts the assignment",
   ],
-  ["Volume", "Error resizing volume (1): POST https://api/v2/volumes/1/actions: 422 only upwards", "pulumi refresh"],
+  [
+    "Volume",
+    "Error resizing volume (1): POST https://api/v2/volumes/1/actions: 422 only upwards",
+    "pulumi refresh",
+  ],
   ["Volume", "volumes `size` can only be expanded and not shrunk", "pulumi refresh"],
   ["Firewall", NIL_STATE, "the firewall web-1a2b3c4"],
   ["Vpc", "POST https://api/v2/vpcs: 504 timeout", "the VPC web-1a2b3c4"],

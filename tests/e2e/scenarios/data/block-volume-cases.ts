@@ -84,7 +84,8 @@ const sizesOf = (world: World, volume: string) =>
 
 async function takeSnapshot(world: World, { id }: Volume): Promise<string> {
   const body = { name: "nightly" };
-  return (await ask<{ snapshot: { id: string } }>(world, "POST", `volumes/${id}/snapshots`, body)).snapshot.id;
+  return (await ask<{ snapshot: { id: string } }>(world, "POST", `volumes/${id}/snapshots`, body)).snapshot
+    .id;
 }
 
 /** Returns a column of `df` for a node's block volume, in MiB. */
@@ -94,7 +95,7 @@ async function mibOf(world: World, node: string, column: "size" | "avail"): Prom
 
 /** Runs the `ssh` command in some advice. */
 const followSsh = (world: World, advice: string) =>
-  command(world, advised(advice, /digitalocean-swarm (ssh [^`\n]+)/));
+  command(world, advised(advice, /digitalocean-swarm (ssh [^`\n]+)/).replaceAll("'", ""));
 
 async function xfsAtBoot({ world }: Cluster): Promise<void> {
   const size = await mibOf(world, "files-0", "size");
@@ -130,7 +131,7 @@ async function mountPointDatabase({ world }: Cluster): Promise<void> {
   assert.match(log, /\/mnt\/data is the mount point of a block volume.* Do not empty it/);
 
   await followSsh(world, log);
-  await stack.deploy(file(advised(log, /mkdir (\S+)`/)));
+  await stack.deploy(file(advised(log, /mkdir -p (\S+)'/)));
   await addOrder(stack);
   assert.equal(await orders(stack), "book");
 }
@@ -157,7 +158,10 @@ async function grownInConsole(cluster: Cluster): Promise<void> {
   await resize(world, grown.id, 3);
 
   // Until the refresh, Pulumi's state has 1 GiB.
-  const planned = { env: { PULUMI_EXPERIMENTAL: "true" }, flags: { plan: path.join(world.dir, "plan.json") } };
+  const planned = {
+    env: { PULUMI_EXPERIMENTAL: "true" },
+    flags: { plan: path.join(world.dir, "plan.json") },
+  };
   await world.driver.preview(world.config(configOf(cluster, { size: 2 })), planned);
   await world.up(configOf(cluster, { size: 2 }), planned);
   assert.deepEqual(await sizesOf(world, "data"), [3, 2]);
