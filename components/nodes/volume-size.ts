@@ -10,6 +10,7 @@ import type { ExistingCluster } from "../account/existing-cluster";
 import { lateIgnoreChanges } from "../common/late-options";
 import { known } from "../common/run";
 import type { VolumeOutputs } from "../last-state/cluster";
+import { lastInputs } from "../last-state/read";
 import type { VolumeOptions } from "./args";
 
 /** A volume that the cluster manages. */
@@ -31,7 +32,7 @@ export function minimumSize(
   found: Promise<ExistingCluster>,
   opts: pulumi.CustomResourceOptions,
 ): { size: pulumi.Output<number>; transformations: pulumi.ResourceTransformation[] } {
-  const ignored = isLargeEnough(volume, found).then(isEnough => (isEnough ? ["size"] : []));
+  const ignored = mayIgnoreSize(volume, found).then(isIgnored => (isIgnored ? ["size"] : []));
   const { transformations, isDecided } = lateIgnoreChanges(ignored);
 
   const size = pulumi.all([volume.size, volume.snapshot, isDecided]).apply(async ([wanted = 1, snapshot]) => {
@@ -42,12 +43,16 @@ export function minimumSize(
   return { size, transformations };
 }
 
-/** Returns whether a volume exists and needs no resize. The account is queried only if the state's size is too small. */
-async function isLargeEnough(volume: ManagedVolume, found: Promise<ExistingCluster>): Promise<boolean> {
+/** Returns whether Pulumi may ignore a volume's `size`. The account is queried only if the state's size is too small. */
+async function mayIgnoreSize(volume: ManagedVolume, found: Promise<ExistingCluster>): Promise<boolean> {
   const saved = await volume.saved;
   if (!saved) return false;
 
   const { id = "", name = "", size: savedSize = 0 } = saved;
+  // Pulumi repeats the last value of an ignored input. After a creation from a larger snapshot, that value may be too small.
+  const lastSize = (await lastInputs("digitalocean:index/volume:Volume", id))?.size;
+  if (typeof lastSize === "number" && lastSize < savedSize) return false;
+
   // In a preview, the provider would take an unknown size for 0, and refuse to shrink the volume.
   const wanted = (await known(volume.size)) ?? savedSize;
   if (wanted <= savedSize) return true;

@@ -7,6 +7,7 @@ import { createHash } from "node:crypto";
 import type { EngineEvent, StepEventMetadata } from "@pulumi/pulumi/automation";
 
 import { addStackFlag, replaceBalancerAdvice } from "../../../components/common/advice";
+import { REFRESH_GROWN_VOLUMES } from "../../../components/nodes/grown-volumes";
 import { announcedStack } from "../../common/print";
 import { isInPackage } from "./urns";
 
@@ -100,7 +101,7 @@ const RULES: readonly Rule[] = [
     types: ["Volume"],
     errors: [/Error resizing volume.* 422 /, /can only be expanded/],
     advice: () =>
-      "If the block volume was grown outside of Pulumi, run `pulumi refresh`, and then `pulumi up`",
+      `If the block volume was grown outside of Pulumi, run ${REFRESH_GROWN_VOLUMES}. Then ${RUN_AGAIN}`,
   },
   // The provider repeats a request after a server error. If the first request has taken effect, the second is refused.
   {

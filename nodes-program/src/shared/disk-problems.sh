@@ -73,7 +73,7 @@ how_to_free() {
 }
 
 # how_to_grow NODE FOLDER: prints advice on growing the block volume at FOLDER. A node does not know whether its volume is
-# `existing`, so the advice must work for such a volume too.
+# `existing`, so the advice covers both kinds.
 how_to_grow() {
   local device type command volume_bytes file_system_bytes
   read -r device type < <(awk -v folder="$2" '$1 !~ /^#/ && $2 == folder { print $1, $3 }' "${FSTAB:-/etc/fstab}")
@@ -90,6 +90,6 @@ how_to_grow() {
   if ((file_system_bytes * 10 < volume_bytes * 9)); then
     echo "The block volume $volume already has $gib GiB, but its file system is smaller. Grow the file system: $command"
   else
-    echo "Grow the block volume $volume$beyond, in DigitalOcean's control panel or with \`doctl compute volume-action resize\`. If the volume has a \`size\`, you can instead raise that setting, and run \`pulumi up\`. Then grow the file system: $command"
+    echo "The block volume $volume must grow$beyond. If it has a \`size\`, raise that setting, and run \`pulumi up\`. If it is an \`existing\` volume, resize it in DigitalOcean's control panel, or with \`doctl compute volume-action resize\`. Then grow the file system: $command"
   fi
 }

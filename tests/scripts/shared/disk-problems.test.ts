@@ -35,10 +35,10 @@ describe("the advice for a full block volume with a file system of 0.95 GiB", ()
   const GROWFS = "`digitalocean-swarm ssh db-0 sudo /lib/systemd/systemd-growfs /mnt/data`";
 
   test.each([
-    ["ext4", `echo ${2 ** 30}`, /^Grow the block volume rows beyond 1 GiB, in DigitalOcean's/, RESIZE2FS],
-    ["xfs", `echo ${2 ** 30}`, /^Grow the block volume rows beyond 1 GiB, in DigitalOcean's/, GROWFS],
+    ["ext4", `echo ${2 ** 30}`, /rows must grow beyond 1 GiB.*`existing`.*doctl/, RESIZE2FS],
+    ["xfs", `echo ${2 ** 30}`, /rows must grow beyond 1 GiB.*`existing`.*doctl/, GROWFS],
     ["ext4", `echo ${3 * 2 ** 30}`, /^The block volume rows already has 3 GiB/, RESIZE2FS],
-    ["ext4", "exit 1", /^Grow the block volume rows, in DigitalOcean's/, RESIZE2FS],
+    ["ext4", "exit 1", /rows must grow\. If/, RESIZE2FS],
   ])("fits %s, if blockdev does `%s`", async (type, blockdev, firstStep, lastStep) => {
     const host = new FakeHost()
       .write("bin/df", "#!/bin/sh\necho 'head\nvdb 9 95% 5% /mnt/data'")

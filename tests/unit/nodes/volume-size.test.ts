@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { VolumeOptions } from "../../../components";
+import * as read from "../../../components/last-state/read";
 import { makeCluster, ONE_NODE, sharedCluster } from "../helpers/cluster";
 import type { MockOptions } from "../helpers/mocks";
 import { after } from "../helpers/next-up";
@@ -65,4 +66,12 @@ test.each([
   const world = await makeCluster(db({ size, snapshot: SNAPSHOT }));
   const { inputs, dependencies } = world.get("demo-db-0-data", ":Volume");
   expect([inputs.size, dependencies]).toEqual([expected, []]);
+});
+
+test("a volume that has become larger than its last input gets its present size as the input", async () => {
+  const lastInputs = jest.spyOn(read, "lastInputs").mockResolvedValue({ size: 1 });
+  const { to } = await resized({ size: 1, snapshot: SNAPSHOT }, () => 20).finally(() =>
+    lastInputs.mockRestore(),
+  );
+  expect(to).toBe(20);
 });

@@ -28,6 +28,7 @@ interface Cluster {
 }
 
 const REFRESH = { refresh: true };
+const LEGACY_DIFF = { PULUMI_ENABLE_LEGACY_REFRESH_DIFF: "true" };
 
 const CASES = {
   "xfs-at-boot": xfsAtBoot,
@@ -105,7 +106,10 @@ async function xfsAtBoot({ world }: Cluster): Promise<void> {
 async function fullExistingVolume({ world, existing }: Cluster): Promise<void> {
   const free = await mibOf(world, "files-0", "avail");
   await must(world, world.node("files-0"), `fallocate --length ${free - 50}M /mnt/data/filler`);
-  assert.match(await command(world, "status", 1), /Grow the block volume uploads beyond 2 GiB/);
+  assert.match(
+    await command(world, "status", 1),
+    /uploads must grow beyond 2 GiB.*`existing` volume, resize it/s,
+  );
 
   await resize(world, existing, 3);
   const advice = await command(world, "status", 1);
@@ -165,9 +169,12 @@ async function grownInConsole(cluster: Cluster): Promise<void> {
   await world.driver.preview(world.config(configOf(cluster, { size: 2 })), planned);
   await world.up(configOf(cluster, { size: 2 }), planned);
   assert.deepEqual(await sizesOf(world, "data"), [3, 2]);
-  await pulumi(world, ["preview", "--refresh"]);
+  await pulumi(world, ["preview", "--refresh"], LEGACY_DIFF);
   await world.up(configOf(cluster, { size: 3 }));
   assert.deepEqual(await sizesOf(world, "data"), [3, 3]);
+
+  await pulumi(world, ["refresh", "--yes", "--target", "**:Volume::*"], LEGACY_DIFF);
+  await pulumi(world, ["preview", "--refresh"]);
 
   const copy = { size: 1, snapshot: await takeSnapshot(world, grown) };
   await world.up(configOf(cluster, { size: 1 }, { copy }), REFRESH);
