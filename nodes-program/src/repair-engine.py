@@ -12,8 +12,9 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from repair import RepairError
-from repair.containers import Container, foreign_containers, newest_tasks, read_containers, stop_containers
+from repair.containers import Container, foreign_containers, newest_tasks, read_containers
 from repair.parts import VOLUME_DATABASE, Part, trials
+from repair.processes import stop_all, stop_forgotten
 from repair.renames import Renames, unmount_containers
 from repair.volume_database import describe_volumes, new_database
 
@@ -40,7 +41,7 @@ def hides_processes(trial: list[Part]) -> bool:
 
 def end_containers(who: str, root: Path) -> None:
     """Stops and unmounts the containers that have outlived their engine."""
-    stop_containers(who, read_containers(root))
+    stop_all(who, root)
     unmount_containers(root)
 
 
@@ -49,6 +50,8 @@ def set_aside(who: str, root: Path, trial: list[Part], containers: list[Containe
     database = root / VOLUME_DATABASE
     if hides_processes(trial):
         end_containers(who, root)
+    else:
+        stop_forgotten(who, root, does_engine_run=False)
 
     with ExitStack() as stack:
         # The new database is ready first, so that no interruption leaves the volumes without their options.

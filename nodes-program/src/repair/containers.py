@@ -2,18 +2,14 @@
 
 import json
 import os
-import signal
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
 from client.containers import CHECK_LABEL
-from repair import RepairError
 from shared.engine import Json
-from shared.progress import WAIT_SECONDS, wait_until
 
 TASK_LABEL = "com.docker.swarm.task.id"
-PROC = Path(os.environ.get("PROC", "/proc"))
 # Has a folder for each running container, in a folder for each of containerd's namespaces.
 CONTAINERD_TASKS = Path(os.environ.get("CONTAINERD_TASKS", "/run/containerd/io.containerd.runtime.v2.task"))
 DOCKER_NAMESPACES = ("moby", "plugins.moby")
@@ -26,19 +22,13 @@ class Container:
     labels: dict[str, str]
     # The mounts as the container's service has specified them.
     mounts: list[Json]
-    pid: int
+    # What Docker has last recorded. The processes may have ended since, or may have outlived that record.
+    is_listed_as_running: bool
     stop_signal: str
 
     @property
     def is_task(self) -> bool:
         return TASK_LABEL in self.labels
-
-    @property
-    def is_running(self) -> bool:
-        try:
-            return self.pid > 0 and self.id in (PROC / str(self.pid) / "cgroup").read_text()
-        except (FileNotFoundError, ProcessLookupError):
-            return False
 
 
 def read_containers(root: Path) -> list[Container]:
@@ -53,7 +43,7 @@ def read_containers(root: Path) -> list[Container]:
                 name=config["Name"].lstrip("/"),
                 labels=config["Config"].get("Labels") or {},
                 mounts=host_config.get("Mounts") or [],
-                pid=config["State"]["Pid"],
+                is_listed_as_running=config["State"]["Pid"] > 0,
                 stop_signal=config["Config"].get("StopSignal") or "SIGTERM",
             )
             found.append((config["Created"], container))
@@ -79,29 +69,3 @@ def foreign_containers(containers: list[Container]) -> list[str]:
         if task.parent.name not in DOCKER_NAMESPACES
     ]
     return of_docker + of_containerd
-
-
-def stop_containers(who: str, containers: list[Container]) -> None:
-    """Stops the containers that have outlived their engine. An engine that no longer knows such a container
-    would start a second server on the same volume."""
-
-    def have_stopped() -> bool:
-        return not any(container.is_running for container in containers)
-
-    for is_forced in (False, True):
-        for container in containers:
-            if container.is_running:
-                with suppress(ProcessLookupError):
-                    os.kill(container.pid, signal.SIGKILL if is_forced else signal_of(container.stop_signal))
-        if wait_until(who, WAIT_SECONDS // 2, "the former tasks to stop", have_stopped):
-            return
-
-    names = ", ".join(container.name for container in containers if container.is_running)
-    raise RepairError(f"these containers do not stop: {names}")
-
-
-def signal_of(name: str) -> int:
-    """Returns the number of a signal that is written as `SIGINT`, `INT` or `2`."""
-    if name.isdigit():
-        return int(name)
-    return signal.Signals.__members__.get(f"SIG{name.upper().removeprefix('SIG')}", signal.SIGTERM)

@@ -13,7 +13,7 @@ MOUNTS = Path(os.environ.get("MOUNTS", "/proc/self/mountinfo"))
 # shared/set-aside.sh gives the swarm folder the same suffix.
 KEPT = ".damaged-"
 # Matches the mounts of a container, relative to Docker's data root.
-CONTAINER_MOUNT = r"(containers/\w{64}/.+|[^/]+/[\w-]+/merged)"
+CONTAINER_MOUNT = r"(containers/\w{64}/.+|[^/]+/[\w-]+/merged|rootfs/[^/]+/\w{64})"
 
 
 class Renames:

@@ -31,14 +31,38 @@ engine_answers() {
 restart_engine() {
   systemctl daemon-reload
   allow_start
-  systemctl restart docker.service && wait_until "$WAIT_SECONDS" "the engine to answer" engine_answers
+  systemctl restart docker.service && wait_until "$WAIT_SECONDS" "the engine to answer" engine_answers &&
+    remove_stray_interfaces
 }
 
 stop_engine() {
   # Otherwise any request would start the engine again. Not every host has this unit.
   systemctl stop docker.socket 2>/dev/null || true
-  systemctl stop docker.service
+  systemctl stop docker.service && remove_stray_interfaces
 }
+
+# Docker creates the VXLAN interface of an overlay network on the host, and moves it into the network's namespace. It moves the
+# interface back to delete it. If the engine ends between two of those steps, the interface stays on the host. No later engine
+# removes it, and each task of that network is rejected with "error creating vxlan interface: file exists":
+# https://github.com/moby/libnetwork/issues/1765
+remove_stray_interfaces() {
+  local name error
+  local -r found=$(overlay_interfaces)
+  [[ $found ]] || return 0
+
+  # A running engine has such an interface on the host only for a moment.
+  sleep 2
+  for name in $(overlay_interfaces | grep -Fx "$found"); do
+    if error=$(ip link delete "$name" 2>&1); then
+      say "removed the interface $name, which an earlier run of Docker has left"
+    elif [[ $(overlay_interfaces) == *"$name"* ]]; then
+      say "warning: the interface $name on $NODE keeps the tasks of an overlay network from starting, and could not be removed: $error. Reboot that node"
+    fi
+  done
+}
+
+# Prints the host's interfaces that are named as Docker names them: after the VXLAN ID and the network's ID.
+overlay_interfaces() { sed -nE 's/^ *(vx-[0-9a-f]{6}-[0-9a-z]{5}):.*/\1/p' "${PROC:-/proc}/net/dev" 2>/dev/null || true; }
 
 # Stops an engine whose containers must stay. An engine that shuts down in order may delete the containers of its tasks.
 kill_engine() {

@@ -29,6 +29,7 @@ repair_node() {
     repair_defect
   fi
   enable_engine
+  [[ ! $SWARM_STATE ]] || remove_leftovers
   [[ ${LISTED-} ]] || return 0
 
   ! settles_as_member || return 0
@@ -99,7 +100,16 @@ repair_defect() {
 }
 
 # A restart of containerd may be all that Docker needs. Any set of files would seem to help then.
-starts_after_restart() { stop_with_containerd && starts_and_works; }
+starts_after_restart() {
+  local -r root=$(data_root)
+  stop_with_containerd && stop_forgotten_containers "$root" && starts_and_works
+}
+
+# A crash can leave processes and interfaces behind, even if the engine has started again by itself.
+remove_leftovers() {
+  stop_forgotten_containers "$(data_root)" --engine-runs
+  remove_stray_interfaces
+}
 
 require_sound_host() {
   local -r fault=$(host_fault)

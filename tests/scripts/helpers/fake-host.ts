@@ -254,6 +254,7 @@ export class FakeHost {
       CONTAINERD_CONFIG: this.path("containerd.toml"),
       MOUNTS: this.path("mounts"),
       CONTAINERD_TASKS: this.path("containerd-tasks"),
+      RUNC_STATE: this.path("runc"),
     };
   }
 

@@ -1,7 +1,7 @@
 /** The repair of an engine whose own files are damaged, as it runs on the only manager. The scenarios run real engines. */
-import { spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readdirSync, rmSync, statSync } from "node:fs";
+import { existsSync, readdirSync, rmSync, statSync, symlinkSync } from "node:fs";
 
 import { refuse } from "../helpers/engine-objects";
 import { FakeHost } from "../helpers/fake-host";
@@ -12,8 +12,8 @@ const IMAGES = "containerd/io.containerd.metadata.v1.bolt/meta.db";
 const KEPT = ["root/swarm/docker-state.json", "root/volumes/shop_rows/_data/rows"];
 const TASK = { "com.docker.swarm.task.id": "task" };
 
-function withContainer(host: FakeHost, name: string, Labels: object, Pid = 0): FakeHost {
-  const config = { ID: `id-${name}`, Name: `/${name}`, Created: "2027", Config: { Labels }, State: { Pid } };
+function withContainer(host: FakeHost, name: string, Labels: object): FakeHost {
+  const config = { ID: `id-${name}`, Name: `/${name}`, Created: "2027", Config: { Labels }, State: { Pid: 0 } };
   return host
     .write(`root/containers/${name}/config.v2.json`, JSON.stringify(config))
     .write(`root/containers/${name}/hostconfig.json`, "{}");
@@ -112,16 +112,87 @@ test("a mount point stays in its place", async () => {
   expect(setAside(host)).toEqual(["containerd/io.containerd.metadata.v1.bolt", "root/containers"]);
 });
 
-test("a container that has outlived its engine is stopped before containerd forgets it", async () => {
-  const server = spawn("sleep", ["600"]);
-  const host = withContainer(hostWithDamaged(IMAGES), "shop_db.1", TASK, server.pid);
-  host.write(`proc/${server.pid}/cgroup`, "0::/system.slice/docker-id-shop_db.1.scope");
-  const ended = once(server, "exit").finally(() => rmSync(host.path("proc"), { recursive: true }));
-  // The script's clock does not wait for this process to notice the exit.
-  host.write("clock.py", host.read("clock.py").replace(/^time\.(monotonic|sleep) = .*$/gm, ""));
+describe("a container that has outlived its engine", () => {
+  const ID = "1".repeat(64);
+  const CONFIG = `root/containers/${ID}/config.v2.json`;
+  const servers: ChildProcess[] = [];
+  afterEach(() => servers.splice(0).forEach(server => server.kill("SIGKILL")));
 
-  expect((await repair(host)).code).toBe(0);
-  expect(await ended).toEqual([null, "SIGTERM"]);
+  /** Starts the process of the task `shop_db.1`. */
+  function serverOn(host: FakeHost, isListedAsRunning: boolean): ChildProcess {
+    const server = spawn("sleep", ["600"]);
+    servers.push(server);
+    const State = { Pid: isListedAsRunning ? server.pid : 0 };
+    const Config = { Labels: TASK, StopSignal: "SIGINT" };
+    host
+      .write(CONFIG, JSON.stringify({ ID, Name: "/shop_db.1", Created: "2027", Config, State }))
+      .write(`root/containers/${ID}/hostconfig.json`, "{}")
+      .write(`runc/${ID}/state.json`, "{}")
+      .write(`proc/${server.pid}/cgroup`, `0::/system.slice/docker-${ID}.scope`);
+    symlinkSync(`/proc/${server.pid}/stat`, host.path(`proc/${server.pid}/stat`));
+    // The script's clock does not wait for the process to end.
+    host.write("clock.py", host.read("clock.py").replace(/^time\.(monotonic|sleep) = .*$/gm, ""));
+    return server;
+  }
+
+  const removeFolder = (host: FakeHost) => rmSync(host.path(`root/containers/${ID}`), { recursive: true });
+
+  test.each<[string, string[], boolean, string, ((host: FakeHost) => unknown)?]>([
+    ["containerd is about to forget it", [IMAGES], true, "SIGINT"],
+    ["Docker has recorded it as stopped", [NETWORKS], false, "SIGINT"],
+    ["its file is damaged", [NETWORKS], true, "SIGTERM", host => host.write(CONFIG, "damaged")],
+    ["its folder is lost", [NETWORKS], true, "SIGTERM", removeFolder],
+  ])("is stopped before the engine starts, if %s", async (_, damaged, isListed, signal, prepare = Object) => {
+    const host = hostWithDamaged(...damaged);
+    const server = serverOn(host, isListed);
+    const ended = once(server, "exit");
+    prepare(host);
+    const atStart: unknown[] = [];
+    host.engine.when(/^docker create/, () => void atStart.push(server.signalCode));
+
+    expect((await repair(host)).code).toBe(0);
+    expect([await ended, atStart]).toEqual([[null, signal], [signal]]);
+  });
+
+  test("is stopped beside an engine that has started again by itself", async () => {
+    const host = hostWithDamaged().write("active", "");
+    const ended = once(serverOn(host, false), "exit");
+    const { code, stderr } = await repair(host);
+    expect([code, await ended]).toEqual([0, [null, "SIGINT"]]);
+    expect(stderr).toMatch(/note: .* without Docker's knowledge, and were stopped: shop_db\.1/);
+  });
+
+  test.each<[string, (host: FakeHost) => unknown]>([
+    ["Docker lists it as running", host => host],
+    ["it belongs to another engine", host => [removeFolder(host), rmSync(host.path("runc"), { recursive: true })]],
+  ])("keeps running if %s", async (_, prepare) => {
+    const host = hostWithDamaged().write("active", "");
+    const server = serverOn(host, true);
+    prepare(host);
+    expect([(await repair(host)).code, server.signalCode]).toEqual([0, null]);
+  });
+});
+
+describe("the interface of an overlay network that is left on the host", () => {
+  const withInterfaces = (host: FakeHost) =>
+    host.install("ip").write("proc/net/dev", "  eth0: 1 2\nvx-001001-k3x9a: 0 0\nvx-mine: 0 0\nvxlan0: 0 0\n");
+  const deletions = (host: FakeHost) => new Set(host.calls().filter(call => call.startsWith("ip ")));
+  const DELETION = "ip link delete vx-001001-k3x9a";
+
+  test("is removed after each stop, before the engine starts again", async () => {
+    const host = withInterfaces(hostWithDamaged(NETWORKS));
+    expect((await repair(host)).code).toBe(0);
+    const steps = host.calls().filter(call => /^(ip |systemctl (stop|start) docker\.service)/.test(call));
+    const afterStops = steps.filter((_, i) => steps[i - 1] === "systemctl stop docker.service");
+    expect([afterStops, deletions(host)]).toEqual([[DELETION, DELETION], new Set([DELETION])]);
+  });
+
+  test("is removed beside a running engine, without a restart", async () => {
+    const host = withInterfaces(hostWithDamaged().write("active", ""));
+    expect((await repair(host)).code).toBe(0);
+    expect(deletions(host)).toEqual(new Set([DELETION]));
+    expect(host.calls()).not.toContain("systemctl stop docker.service");
+  });
 });
 
 test("a repaired engine starts at the next boot", async () => {
