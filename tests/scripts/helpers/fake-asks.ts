@@ -9,7 +9,11 @@ const REPEAT_MS = 50;
 interface Spec {
   readonly Name: string;
   readonly Labels: Record<string, string>;
-  readonly TaskTemplate?: { ContainerSpec: { Args: string[] }; Placement: { Constraints: string[] } };
+  readonly TaskTemplate?: {
+    ContainerSpec: { Args?: string[] };
+    Placement: { Constraints: string[] };
+    Networks: { Target: string }[];
+  };
 }
 
 /** Returns the result of a Python function. */
@@ -22,6 +26,11 @@ export class FakeAsks {
   /** The services and configs, by their paths. */
   public readonly existing = new Map<string, Spec>();
 
+  /** The statuses of the tasks that test a repaired node, by its ID. On any other node, the first task completes. */
+  public readonly testTasks = new Map<string, object[]>();
+  /** The specs of all services and configs so far. */
+  public readonly created: Spec[] = [];
+
   /** Returns false if the request is about something else. */
   public serve(method: string, url: URL, body: string, response: ServerResponse): boolean {
     const [, kind = "", id = ""] = url.pathname.split("/");
@@ -33,6 +42,7 @@ export class FakeAsks {
     if (id === "create" && body.includes(PREFIX)) {
       const spec = JSON.parse(body) as Spec;
       this.existing.set(`/${kind}/${spec.Name}`, spec);
+      this.created.push(spec);
       send({ ID: spec.Name });
     } else if (label?.[0] === ASKED_BY_LABEL) send(this.list(kind));
     else if (service?.[0]?.startsWith(PREFIX)) send(this.tasksOf(service[0]));
@@ -53,18 +63,21 @@ export class FakeAsks {
     if (!Spec) return [];
 
     const NodeID = Spec.Placement.Constraints.join().replace("node.id==", "");
-    const Status = this.answers.has(NodeID)
+    const ofCall = this.answers.has(NodeID)
       ? { State: "running" }
       : { State: "failed", ContainerStatus: { ContainerID: ID, ExitCode: NO_PYTHON } };
+    const statuses = Spec.ContainerSpec.Args
+      ? [ofCall]
+      : (this.testTasks.get(NodeID) ?? [{ State: "complete" }]);
     const CreatedAt = new Date().toISOString();
-    return [{ ID, ServiceID: ID, CreatedAt, NodeID, Spec, DesiredState: "running", Status }];
+    return statuses.map(Status => ({ ID, ServiceID: ID, CreatedAt, NodeID, Spec, DesiredState: "running", Status }));
   }
 
   /** Repeats the answer, as a watch does. */
   private follow(id: string, response: ServerResponse): void {
     const timer = setInterval(() => {
       for (const { NodeID, Spec } of this.tasksOf(id)) {
-        const [, name, args] = JSON.parse(Spec.ContainerSpec.Args.at(-1) ?? "") as [
+        const [, name, args] = JSON.parse(Spec.ContainerSpec.Args?.at(-1) ?? "") as [
           string,
           string,
           unknown[],
