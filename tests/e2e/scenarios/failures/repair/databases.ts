@@ -15,6 +15,7 @@ import { problemsText } from "./advice";
 import { appFile, DATA, isHealthy, onNode, repair, START_DOCKER, STOP_DOCKER } from "./cluster";
 import { databasePaths } from "./damage";
 import { outputOf } from "./follow";
+import { forgetContainer, runsOnlyItsTasks } from "./leftovers";
 import { runDamages } from "./random-damages";
 import { remember } from "./unchanged";
 import { deploy, reconcile, run, statusSays, succeeds } from "./user";
@@ -92,6 +93,7 @@ function knownCases(node: string): Cases {
   const networkDatabase: Case = async cluster => {
     const isSameNode = await remember(cluster, [node], "membership", "volumes");
     const before = await setAside(cluster, node);
+    await forgetContainer(cluster, node, "app_db");
     await overwrite(cluster, node, [NETWORK_DATABASE]);
     await repair(cluster);
 
@@ -148,6 +150,14 @@ function knownCases(node: string): Cases {
   };
 }
 
+const tasksRejected: Case = async cluster => {
+  for (const file of [VOLUME_DATABASE, CONTAINERD_DATABASE]) {
+    const damage = `head -c 40000 /dev/urandom >${file}`;
+    await onNode(cluster, "manager-0", `${STOP_DOCKER} containerd.service; ${damage}; ${START_DOCKER}`);
+    await repair(cluster);
+  }
+};
+
 /** Breaks Docker's program, which no repair mends, and follows "Docker cannot be repaired" in docs/recovery.md. */
 const beyondRepair: Case = async cluster => {
   const { world } = cluster;
@@ -195,6 +205,10 @@ export async function damageDatabases(world: World, node: "manager-0" | "worker-
   const recreate: Case = () => create(cluster, node);
   if (!world.selection.skipsSetup) await recreate(cluster);
 
-  const known = { ...knownCases(node), ...(node === "worker-0" && { "beyond-repair": beyondRepair }) };
-  await runDamages(cluster, { nodes: [node], pathsOf: databasePaths, recreate, known });
+  const known: Cases = {
+    ...knownCases(node),
+    ...(node === "worker-0" ? { "beyond-repair": beyondRepair } : { "tasks-rejected": tasksRejected }),
+  };
+  const afterEach: Case = () => runsOnlyItsTasks(cluster, node);
+  await runDamages(cluster, { nodes: [node], pathsOf: databasePaths, recreate, known, afterEach });
 }

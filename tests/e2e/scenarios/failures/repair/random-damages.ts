@@ -23,6 +23,8 @@ export interface Targets {
   readonly recreate?: Case;
   /** Further cases, which run before the sample. */
   readonly known?: Cases;
+  /** A further check, which runs after each case. */
+  readonly afterEach?: Case;
 }
 
 interface Result {
@@ -42,10 +44,10 @@ const nameOfPath = (target: string): string =>
 
 /** Runs a sample of all damages. `--case` names one case, `known`, `all`, or `sample`. */
 export async function runDamages(cluster: Cluster, targets: Targets): Promise<void> {
-  const { nodes, recreate } = targets;
+  const { nodes, recreate, afterEach } = targets;
   const results: Result[] = [];
-  const all = isolated(await allDamages(cluster, targets, results), recreate);
-  const known = isolated(targets.known ?? {}, recreate);
+  const all = isolated(followedBy(await allDamages(cluster, targets, results), afterEach), recreate);
+  const known = isolated(followedBy(targets.known ?? {}, afterEach), recreate);
   const sample = async (first: Cases = {}) => {
     await runCases(cluster, sampleOf(first, all, nodes, results));
     for (const node of nodes)
@@ -60,6 +62,16 @@ export async function runDamages(cluster: Cluster, targets: Targets): Promise<vo
   } finally {
     say(summary(results));
   }
+}
+
+function followedBy(cases: Cases, check?: Case): Cases {
+  const checked =
+    (run: Case): Case =>
+    async cluster => {
+      await run(cluster);
+      await check?.(cluster);
+    };
+  return Object.fromEntries(Object.entries(cases).map(([name, run]) => [name, checked(run)]));
 }
 
 /** Returns a case for each kind of damage to each path that the nodes have. Each case adds its result to `results`. */
