@@ -1,84 +1,72 @@
-"""Checks on a manager, after a repair, that the nodes of a pool can start tasks.
+"""Ends a repair, on a manager: it has succeeded only if the nodes of each pool can start tasks.
 
-The services' own tasks cannot show that. They may have moved to other nodes, and they also fail for a missing
-image or a fault of the application. So each node runs a test task that needs no registry. A node can lose a
-single overlay network, so that task joins the networks of all services that may run on the node.
+After a new `swarm.reconcile`, each update fails until they can. A recovery with `swarm.generation` only
+warns, because one broken node must not keep the swarm's stacks from returning.
 """
 
-from collections.abc import Collection, Sequence
-from dataclasses import dataclass
+from collections.abc import Collection
 from pathlib import Path
 
-from client.inspect import inspect_networks, inspect_swarm, tasks_of_services
-from client.parse import parse_task
-from model.health import MOST_REJECTIONS
-from model.service import State, Task
-from model.swarm import Node, Swarm
-from nodes.task import HOST_IMAGE
-from nodes.temporary import caller_label, create, remove
+from repair.probe import run_probes
 from shared.engine import Json
+from shared.listing import hostname_of
 from shared.pool import Pool
-from shared.progress import WAIT_SECONDS, fail, say, wait_until
-from shared.swarm import MEMBERSHIP
-from shared.words import on_node, printable
+from shared.progress import fail, say
+from shared.swarm import AVAILABILITY_LABEL, MEMBERSHIP, labels_of, name_of
 
-# Has a file for each pool, with the values of `swarm.generation` and `swarm.reconcile` that have passed.
-VERIFIED = Path(MEMBERSHIP).with_name("verified-repairs")
-RESTART_NANOSECONDS = 5 * 10**9
-
-
-@dataclass
-class Probe:
-    """A node's temporary service, with its tasks from the oldest to the newest."""
-
-    node: Node
-    service_id: str
-    tasks: Sequence[Task] = ()
-
-    @property
-    def has_started(self) -> bool:
-        # An exit status shows that the container has run, whatever the host's /bin/true has done in it.
-        return any(
-            task.state in (State.RUNNING, State.COMPLETE) or "non-zero exit" in task.error
-            for task in self.tasks
-        )
-
-    @property
-    def is_decided(self) -> bool:
-        return self.has_started or sum(task.has_failed for task in self.tasks) >= MOST_REJECTIONS
-
-    @property
-    def error(self) -> str:
-        return next((printable(task.error[:500]) for task in reversed(self.tasks) if task.error), "")
-
-    @property
-    def obstacle(self) -> str:
-        """Why the test says nothing about the node, or an empty string."""
-        if HOST_IMAGE.partition("/")[0] in self.error:
-            return f"the node lacks the image {HOST_IMAGE}"
-        was_assigned = any(task.state not in (State.NEW, State.PENDING) for task in self.tasks)
-        if not was_assigned or "ip addresses may be exhausted" in self.error:
-            return f"the swarm could not place a test task ({self.error or 'a network may be full'})"
-        return ""
+# Has a file for each pool whose repair has not passed yet, with the earlier values of `swarm.reconcile`.
+UNVERIFIED = Path(MEMBERSHIP).with_name("unverified-repairs")
+NEXT_STEP = (
+    "If such a node is a manager, first read 'Restart a manager safely' in docs/operate.md. Reboot the node"
+    " with 'digitalocean-swarm ssh NODE sudo reboot'. If that does not help, replace the node: see 'Docker"
+    " cannot be repaired' in docs/recovery.md"
+)
 
 
-def verify_repair(pool: Pool, generation: int) -> None:
-    """Fails if a node cannot start tasks. Once a repair has passed, later changes of the pool are not held up
-    by this check."""
-    repair = f"{generation} {pool.reconcile}"
-    record = VERIFIED / f"{pool.role}-{pool.name}"
-    if record.exists() and record.read_text() == repair:
-        return
+def note_repair(pool: Pool, generation: int) -> set[str]:
+    """Records that `swarm.reconcile` is new, and returns the IDs of the nodes to test even if it is not.
+    Call it before the nodes get their labels, and before their dead entries are removed.
 
-    record.unlink(missing_ok=True)
-    if generation or pool.reconcile:
-        require_starting_tasks(pool.name, pool.nodes.keys())
-        VERIFIED.mkdir(parents=True, exist_ok=True)
-        record.write_text(repair)
+    generation: 0 for a pool of workers."""
+    former_entries = {hostname_of(node): node for node in pool.others if name_of(node)}
+    rejoined = {
+        node_id: former_entries[hostname_of(node)]
+        for node_id, node in pool.seen.items()
+        if not name_of(node) and hostname_of(node) in former_entries
+    }
+    applied = {reconcile_of(node) for node in [*pool.seen.values(), *rejoined.values()] if name_of(node)}
+
+    record = record_of(pool)
+    earlier = set(record.read_text().splitlines()) if record.exists() else set()
+    if earlier and pool.reconcile in {"", *earlier}:
+        # The user has given the repair up.
+        record.unlink()
+        return set(pool.nodes)
+
+    if pool.reconcile and applied - {pool.reconcile}:
+        UNVERIFIED.mkdir(parents=True, exist_ok=True)
+        record.write_text("".join(f"{value}\n" for value in (earlier | applied) - {pool.reconcile}))
+    return set(pool.nodes if generation else rejoined)
 
 
-def require_starting_tasks(who: str, node_ids: Collection[str]) -> None:
-    errors = []
+def verify_repair(pool: Pool, doubtful: Collection[str]) -> None:
+    """doubtful: the result of `note_repair`."""
+    record = record_of(pool)
+    if record.exists():
+        if failures := find_failures(pool.name, pool.nodes):
+            fail(
+                pool.name,
+                f"{failures}. {NEXT_STEP}. Then run 'pulumi up' again. To deploy without this repair, set"
+                " swarm.reconcile back to its former value",
+            )
+        record.unlink()
+    elif doubtful and (failures := find_failures(pool.name, doubtful)):
+        say(pool.name, f"warning: {failures}. {NEXT_STEP}")
+
+
+def find_failures(who: str, node_ids: Collection[str]) -> str:
+    """Returns why nodes cannot start tasks, or an empty string. Warns of nodes that cannot be tested."""
+    failures = []
     for probe in run_probes(who, node_ids):
         name = probe.node.name
         if probe.has_started:
@@ -90,66 +78,15 @@ def require_starting_tasks(who: str, node_ids: Collection[str]) -> None:
                 " 'digitalocean-swarm status' after this update",
             )
         else:
-            errors.append(
-                f"{name} cannot start tasks: {probe.error or 'a test task has not started in time'}. Reboot"
-                f" that node with `{on_node(name, 'sudo reboot')}`."
-            )
-
-    if errors:
-        fail(
-            who,
-            f"{' '.join(errors)} Before you reboot a manager, read 'Restart a manager safely' in"
-            " docs/operate.md. Then run 'pulumi up' again. If the error remains, replace the node: see"
-            " 'Docker cannot be repaired' in docs/recovery.md",
-        )
+            reason = probe.error or "a test task has not started in time"
+            failures.append(f"{name} cannot start tasks: {reason}")
+    return "; ".join(failures)
 
 
-def run_probes(who: str, node_ids: Collection[str]) -> list[Probe]:
-    """Runs a test task on each of these nodes, unless the node is drained or paused."""
-    swarm = inspect_swarm(who)
-    overlays = {network.id for network in inspect_networks(who).values() if network.driver == "overlay"}
-    probes = [
-        Probe(node, create("services", probe_spec(node, networks_for(swarm, node) & overlays))[0])
-        for node in swarm.nodes
-        if node.id in node_ids and node.takes_tasks
-    ]
-
-    def are_decided() -> bool:
-        for probe in probes:
-            if not probe.is_decided:
-                tasks = map(parse_task, tasks_of_services(who, [probe.service_id]))
-                probe.tasks = sorted(tasks, key=lambda task: task.created_at)
-        return all(probe.is_decided for probe in probes)
-
-    wait_until(who, 2 * WAIT_SECONDS, "a test task to start on each node", are_decided)
-    for probe in probes:
-        remove("services", probe.service_id)
-    return probes
+def record_of(pool: Pool) -> Path:
+    return UNVERIFIED / f"{pool.role}-{pool.name}"
 
 
-def networks_for(swarm: Swarm, node: Node) -> set[str]:
-    """Returns the networks of the services that may run on a node. The locations of volumes do not count,
-    because a node that has joined again gets its volume labels only later."""
-    specs = (service.spec for service in swarm.services.values())
-    return {
-        network for spec in specs if node.meets(spec.user_constraints) for network in spec.template.networks
-    }
-
-
-def probe_spec(node: Node, networks: Collection[str]) -> Json:
-    container = {
-        "Image": HOST_IMAGE,
-        "Labels": caller_label(),
-        "Command": ["/bin/true"],
-        "Init": False,
-        # The image has only links to the host's programs.
-        "Mounts": [{"Type": "bind", "Source": "/", "Target": "/host", "ReadOnly": True}],
-    }
-    template = {
-        "ContainerSpec": container,
-        "Networks": [{"Target": network} for network in sorted(networks) or ["host"]],
-        "Placement": {"Constraints": [f"node.id=={node.id}"]},
-        # An engine that has just started may reject its first tasks.
-        "RestartPolicy": {"Condition": "on-failure", "Delay": RESTART_NANOSECONDS},
-    }
-    return {"Mode": {"Global": {}}, "TaskTemplate": template, "EndpointSpec": {"Mode": "dnsrr"}}
+def reconcile_of(node: Json) -> str:
+    """Returns the value of `swarm.reconcile` that was last applied to a node."""
+    return labels_of(node["Spec"]).get(AVAILABILITY_LABEL, "").partition(" ")[2]

@@ -8,9 +8,15 @@ const rejected = (Err: string) => ({ State: "rejected", Err });
 const thrice = (status: object) => [status, status, status];
 const POOL = variables("worker", roster({ nodeId: "a" }, { nodeId: "b", labels: { tier: "db" } }));
 
-/** Makes a manager whose second worker gives its test tasks these statuses. */
+const labelsOf = (name: string, reconcile = "sunday") => ({
+  "digitalocean-swarm.node": name,
+  "digitalocean-swarm.availability": `active ${reconcile}`,
+});
+
+/** Makes a manager whose second worker gives its test tasks these statuses. `reconcile` was last "sunday". */
 function hostWith(statuses: object[]): FakeHost {
-  const host = new FakeHost().manager().node("a").node("b");
+  const host = new FakeHost().manager();
+  host.node("a", { labels: labelsOf("node-0") }).node("b", { labels: labelsOf("node-1") });
   host.engine.asks.testTasks.set("b", statuses);
   return host;
 }
@@ -18,20 +24,36 @@ function hostWith(statuses: object[]): FakeHost {
 const reconcile = (host: FakeHost, more: Partial<Inputs["reconcile-pool"]> = { RECONCILE: "monday" }) =>
   host.run("reconcile-pool", { ...POOL, ...more }, { bounds: { WAIT_SECONDS: 2 } });
 
-test.each([[{ RECONCILE: "monday" }], [{ GENERATION: 1 }]])(
-  "a repair by %j fails with the next step until the node starts tasks",
-  async repair => {
-    const host = hostWith(thrice(rejected(NO_NETWORK)));
-    const { code, stderr } = await reconcile(host, repair);
-    expect([code, host.engine.asks.existing.size]).toEqual([1, 0]);
-    expect(stderr).toContain(`error: node-1 cannot start tasks: ${NO_NETWORK}. Reboot that node`);
-    expect(stderr).not.toContain("node-0");
-    expect((await reconcile(host, repair)).code).toBe(1);
+test("a repair fails with the next step until the node starts tasks", async () => {
+  const host = hostWith(thrice(rejected(NO_NETWORK)));
+  const { code, stderr } = await reconcile(host);
+  expect([code, host.engine.asks.existing.size]).toEqual([1, 0]);
+  expect(stderr).toMatch(new RegExp(`error: node-1 cannot start tasks: ${NO_NETWORK}\\. .* Reboot the node`));
+  expect(stderr).not.toContain("node-0");
+  expect((await reconcile(host)).code).toBe(1);
 
-    host.engine.asks.testTasks.clear();
-    expect(await reconcile(host, repair)).toMatchObject({ code: 0, stderr: "" });
-  },
-);
+  host.engine.asks.testTasks.clear();
+  expect(await reconcile(host)).toMatchObject({ code: 0, stderr: "" });
+});
+
+test.each(["sunday", ""])("a failed repair blocks no update that sets `reconcile` back to %j", async RECONCILE => {
+  const host = hostWith(thrice(rejected(NO_NETWORK)));
+  expect((await reconcile(host)).code).toBe(1);
+  const { code, stderr } = await reconcile(host, { RECONCILE });
+  expect([code, stderr]).toEqual([0, expect.stringContaining("warning: node-1 cannot start tasks")]);
+});
+
+test.each([
+  ["a repair fails", "monday", 1, "error"],
+  ["a recovery only warns", "sunday", 0, "warning"],
+])("%s if a host that has joined again cannot start tasks", async (_, RECONCILE, status, kind) => {
+  const host = hostWith(thrice(rejected(NO_NETWORK))).node("b");
+  host.node("old", { labels: labelsOf("node-1"), State: "down" });
+  Object.assign(host.engine.node("old").Description, host.engine.node("b").Description);
+  const ROSTER = POOL.ROSTER.filter(({ id }) => id === "b");
+  const { code, stderr } = await reconcile(host, { RECONCILE, ROSTER });
+  expect([code, stderr]).toEqual([status, expect.stringContaining(`${kind}: node-1 cannot start tasks`)]);
+});
 
 test.each([
   ["cannot start its container", thrice({ State: "failed", Err: "starting container failed: no shim" })],
@@ -59,7 +81,7 @@ test.each([
 test("only a new repair is checked", async () => {
   const host = hostWith([{ State: "complete" }]);
   const counts = [];
-  for (const RECONCILE of ["", "monday", "monday", "tuesday"]) {
+  for (const RECONCILE of ["sunday", "monday", "monday", "tuesday"]) {
     await reconcile(host, { RECONCILE });
     counts.push(host.engine.asks.created.splice(0).length);
   }
