@@ -15,7 +15,7 @@ import { problemsText } from "./advice";
 import { appFile, DATA, isHealthy, onNode, repair, START_DOCKER, STOP_DOCKER } from "./cluster";
 import { databasePaths } from "./damage";
 import { outputOf } from "./follow";
-import { forgetContainer, runsOnlyItsTasks } from "./leftovers";
+import { forgetContainer, runsOnlyItsTasks, strayInterfaceCommand } from "./leftovers";
 import { runDamages } from "./random-damages";
 import { remember } from "./unchanged";
 import { deploy, reconcile, run, statusSays, succeeds } from "./user";
@@ -150,12 +150,26 @@ function knownCases(node: string): Cases {
   };
 }
 
+/**
+ * Without containerd's database, Docker starts its tasks' networks, and then exits. One of those exits may leave a network's
+ * interface on the host. That depends on a few milliseconds, so this case adds the interface itself.
+ */
 const tasksRejected: Case = async cluster => {
-  for (const file of [VOLUME_DATABASE, CONTAINERD_DATABASE]) {
-    const damage = `head -c 40000 /dev/urandom >${file}`;
-    await onNode(cluster, "manager-0", `${STOP_DOCKER} containerd.service; ${damage}; ${START_DOCKER}`);
-    await repair(cluster);
-  }
+  const node = "manager-0";
+  const leaveInterface = await strayInterfaceCommand(cluster, node, "app_default");
+  await onNode(
+    cluster,
+    node,
+    `set -e; ${STOP_DOCKER} containerd.service; head -c 40000 /dev/urandom >${CONTAINERD_DATABASE}
+     ${leaveInterface}; ${START_DOCKER}`,
+  );
+
+  succeeds(await reconcile(cluster));
+  await cluster.world.eventually(60, "a service to run again", async () => {
+    const tasks = "docker service ps --no-trunc --format '{{.CurrentState}} {{.Error}}' app_files";
+    assert.match(await onNode(cluster, node, tasks), /^Running/);
+  });
+  await isHealthy(cluster);
 };
 
 /** Breaks Docker's program, which no repair mends, and follows "Docker cannot be repaired" in docs/recovery.md. */

@@ -31,3 +31,17 @@ export async function forgetContainer(cluster: Cluster, node: string, service: s
      head -c 2000 /dev/urandom >/var/lib/docker/containers/$id/config.v2.json`,
   );
 }
+
+/** Returns the command that puts the VXLAN interface of an overlay network on the host of a stopped engine. */
+export async function strayInterfaceCommand(cluster: Cluster, node: string, network: string): Promise<string> {
+  const format = '{{.ID}} {{index .Options "com.docker.network.driver.overlay.vxlanid_list"}}';
+  const printed = await onNode(cluster, node, `docker network inspect --format '${format}' ${network}`);
+  const [id = "", vni = ""] = printed.split(" ");
+  const name = `vx-${Number(vni).toString(16).padStart(6, "0")}-${id.slice(0, 5)}`;
+
+  // The network's namespace may outlive the engine, and no two interfaces can have the same VXLAN ID.
+  return `for space in $(find /run/docker/netns -name '*-${id.slice(0, 9)}*'); do
+      nsenter --net=$space ip link delete vxlan0 || true
+    done
+    [ -e /sys/class/net/${name} ] || ip link add ${name} type vxlan id ${vni} dstport 4789`;
+}
