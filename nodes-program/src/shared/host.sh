@@ -42,8 +42,9 @@ stop_engine() {
 }
 
 # Docker creates the VXLAN interface of an overlay network on the host, and moves it into the network's namespace. It moves the
-# interface back to delete it. If the engine ends between two of those steps, the interface stays on the host. No later engine
-# removes it, and each task of that network is rejected with "error creating vxlan interface: file exists":
+# interface back to delete it. If the engine ends between two of those steps, the interface stays on the host. That is likely
+# if containerd's database is damaged, because Docker then exits again and again while it prepares its tasks. No later engine
+# removes the interface, and each task of that network is rejected with "error creating vxlan interface: file exists":
 # https://github.com/moby/libnetwork/issues/1765
 remove_stray_interfaces() {
   local name error

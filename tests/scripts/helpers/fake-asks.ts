@@ -70,7 +70,15 @@ export class FakeAsks {
       ? [ofCall]
       : (this.testTasks.get(NodeID) ?? [{ State: "complete" }]);
     const CreatedAt = new Date().toISOString();
-    return statuses.map(Status => ({ ID, ServiceID: ID, CreatedAt, NodeID, Spec, DesiredState: "running", Status }));
+    return statuses.map(Status => ({
+      ID,
+      ServiceID: ID,
+      CreatedAt,
+      NodeID,
+      Spec,
+      DesiredState: "running",
+      Status,
+    }));
   }
 
   /** Repeats the answer, as a watch does. */

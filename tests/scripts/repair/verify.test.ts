@@ -36,12 +36,15 @@ test("a repair fails with the next step until the node starts tasks", async () =
   expect(await reconcile(host)).toMatchObject({ code: 0, stderr: "" });
 });
 
-test.each(["sunday", ""])("a failed repair blocks no update that sets `reconcile` back to %j", async RECONCILE => {
-  const host = hostWith(thrice(rejected(NO_NETWORK)));
-  expect((await reconcile(host)).code).toBe(1);
-  const { code, stderr } = await reconcile(host, { RECONCILE });
-  expect([code, stderr]).toEqual([0, expect.stringContaining("warning: node-1 cannot start tasks")]);
-});
+test.each(["sunday", ""])(
+  "a failed repair blocks no update that sets `reconcile` back to %j",
+  async RECONCILE => {
+    const host = hostWith(thrice(rejected(NO_NETWORK)));
+    expect((await reconcile(host)).code).toBe(1);
+    const { code, stderr } = await reconcile(host, { RECONCILE });
+    expect([code, stderr]).toEqual([0, expect.stringContaining("warning: node-1 cannot start tasks")]);
+  },
+);
 
 test.each([
   ["a repair fails", "monday", 1, "error"],

@@ -13,7 +13,13 @@ const KEPT = ["root/swarm/docker-state.json", "root/volumes/shop_rows/_data/rows
 const TASK = { "com.docker.swarm.task.id": "task" };
 
 function withContainer(host: FakeHost, name: string, Labels: object): FakeHost {
-  const config = { ID: `id-${name}`, Name: `/${name}`, Created: "2027", Config: { Labels }, State: { Pid: 0 } };
+  const config = {
+    ID: `id-${name}`,
+    Name: `/${name}`,
+    Created: "2027",
+    Config: { Labels },
+    State: { Pid: 0 },
+  };
   return host
     .write(`root/containers/${name}/config.v2.json`, JSON.stringify(config))
     .write(`root/containers/${name}/hostconfig.json`, "{}");
@@ -164,7 +170,10 @@ describe("a container that has outlived its engine", () => {
 
   test.each<[string, (host: FakeHost) => unknown]>([
     ["Docker lists it as running", host => host],
-    ["it belongs to another engine", host => [removeFolder(host), rmSync(host.path("runc"), { recursive: true })]],
+    [
+      "it belongs to another engine",
+      host => [removeFolder(host), rmSync(host.path("runc"), { recursive: true })],
+    ],
   ])("keeps running if %s", async (_, prepare) => {
     const host = hostWithDamaged().write("active", "");
     const server = serverOn(host, true);
@@ -175,7 +184,9 @@ describe("a container that has outlived its engine", () => {
 
 describe("the interface of an overlay network that is left on the host", () => {
   const withInterfaces = (host: FakeHost) =>
-    host.install("ip").write("proc/net/dev", "  eth0: 1 2\nvx-001001-k3x9a: 0 0\nvx-mine: 0 0\nvxlan0: 0 0\n");
+    host
+      .install("ip")
+      .write("proc/net/dev", "  eth0: 1 2\nvx-001001-k3x9a: 0 0\nvx-mine: 0 0\nvxlan0: 0 0\n");
   const deletions = (host: FakeHost) => new Set(host.calls().filter(call => call.startsWith("ip ")));
   const DELETION = "ip link delete vx-001001-k3x9a";
 

@@ -33,7 +33,11 @@ export async function forgetContainer(cluster: Cluster, node: string, service: s
 }
 
 /** Returns the command that puts the VXLAN interface of an overlay network on the host of a stopped engine. */
-export async function strayInterfaceCommand(cluster: Cluster, node: string, network: string): Promise<string> {
+export async function strayInterfaceCommand(
+  cluster: Cluster,
+  node: string,
+  network: string,
+): Promise<string> {
   const format = '{{.ID}} {{index .Options "com.docker.network.driver.overlay.vxlanid_list"}}';
   const printed = await onNode(cluster, node, `docker network inspect --format '${format}' ${network}`);
   const [id = "", vni = ""] = printed.split(" ");
