@@ -12,7 +12,13 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from repair import RepairError
-from repair.containers import Container, foreign_containers, newest_tasks, read_containers
+from repair.containers import (
+    Container,
+    discard_unstarted_tasks,
+    foreign_containers,
+    newest_tasks,
+    read_containers,
+)
 from repair.parts import VOLUME_DATABASE, Part, trials
 from repair.processes import stop_all, stop_forgotten
 from repair.renames import Renames, unmount_containers
@@ -52,6 +58,7 @@ def set_aside(who: str, root: Path, trial: list[Part], containers: list[Containe
         end_containers(who, root)
     else:
         stop_forgotten(who, root, does_engine_run=False)
+    discard_unstarted_tasks(root)
 
     with ExitStack() as stack:
         # The new database is ready first, so that no interruption leaves the volumes without their options.
@@ -122,6 +129,7 @@ def main(who: str, root: Path, is_check: bool) -> int:
                 return 0
         except (RepairError, OSError) as error:
             reason = str(error)
+    discard_unstarted_tasks(root)
     print(reason)
     return NO_HELP
 

@@ -1,4 +1,4 @@
-"""Stops the containers that Docker has forgotten: see repair/processes.py.
+"""Stops the containers that Docker has forgotten, and discards those that it has not started yet.
 
 Arguments: the node's name, and Docker's data root. Add `--engine-runs` unless Docker is stopped.
 """
@@ -7,6 +7,7 @@ import sys
 from pathlib import Path
 
 from repair import RepairError
+from repair.containers import discard_unstarted_tasks
 from repair.processes import stop_forgotten
 
 from shared.engine import EngineError
@@ -27,6 +28,8 @@ def main(who: str, root: Path, does_engine_run: bool) -> None:
             " then run 'pulumi up' again. For a manager, first read 'Restart a manager safely' in"
             " docs/operate.md",
         )
+    if not does_engine_run:
+        discard_unstarted_tasks(root)
 
 
 main(sys.argv[1], Path(sys.argv[2]), "--engine-runs" in sys.argv[3:])

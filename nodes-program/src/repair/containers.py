@@ -24,6 +24,7 @@ class Container:
     mounts: list[Json]
     # What Docker has last recorded. The processes may have ended since, or may have outlived that record.
     is_listed_as_running: bool
+    was_started: bool
     stop_signal: str
 
     @property
@@ -44,6 +45,7 @@ def read_containers(root: Path) -> list[Container]:
                 labels=config["Config"].get("Labels") or {},
                 mounts=host_config.get("Mounts") or [],
                 is_listed_as_running=config["State"]["Pid"] > 0,
+                was_started=config.get("HasBeenStartedBefore", True),
                 stop_signal=config["Config"].get("StopSignal") or "SIGTERM",
             )
             found.append((config["Created"], container))
@@ -52,7 +54,7 @@ def read_containers(root: Path) -> list[Container]:
 
 def newest_tasks(containers: list[Container]) -> list[str]:
     """Returns the name of each replica's newest container. A task's ID is the last part of that name."""
-    names = [container.name for container in containers if container.is_task]
+    names = [container.name for container in containers if container.is_task and container.was_started]
     return sorted({name.rpartition(".")[0]: name for name in names}.values())
 
 
@@ -69,3 +71,17 @@ def foreign_containers(containers: list[Container]) -> list[str]:
         if task.parent.name not in DOCKER_NAMESPACES
     ]
     return of_docker + of_containerd
+
+
+def discard_unstarted_tasks(root: Path) -> None:
+    """Makes a stopped engine remove, at its next start, the tasks' containers that have never run.
+
+    Until it starts such a container, Docker keeps its service's name, secrets and configs only in memory. The
+    next engine would start the container without those, and no other task could find it. See `create` in
+    https://github.com/moby/moby/blob/v28.5.2/daemon/cluster/executor/container/adapter.go"""
+    for container in read_containers(root):
+        if container.is_task and not container.was_started:
+            file = root / "containers" / container.id / "hostconfig.json"
+            edited = file.with_suffix(".new")
+            edited.write_text(json.dumps({**json.loads(file.read_bytes()), "AutoRemove": True}))
+            edited.replace(file)

@@ -42,9 +42,9 @@ repair_engine() {
   save_former_tasks "$output"
 }
 
-# stop_forgotten_containers DATA_ROOT [--engine-runs]: ends the processes that Docker no longer knows of. Without Python, no
+# clear_leftover_containers DATA_ROOT [--engine-runs]: runs repair-leftovers.py. Without Python, no
 # repair sets aside the files in which Docker records its containers.
-stop_forgotten_containers() { ! has_python || python3 -ES repair-leftovers.py "$NODE" "$@"; }
+clear_leftover_containers() { ! has_python || python3 -ES repair-leftovers.py "$NODE" "$@"; }
 
 # save_former_tasks NAMES: archives the files that containers have outside volumes, before the swarm removes those
 # containers. Names the containers for which that is too late.

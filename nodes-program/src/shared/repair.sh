@@ -102,12 +102,12 @@ repair_defect() {
 # A restart of containerd may be all that Docker needs. Any set of files would seem to help then.
 starts_after_restart() {
   local -r root=$(data_root)
-  stop_with_containerd && stop_forgotten_containers "$root" && starts_and_works
+  stop_with_containerd && clear_leftover_containers "$root" && starts_and_works
 }
 
 # A crash can leave processes and interfaces behind, even if the engine has started again by itself.
 remove_leftovers() {
-  stop_forgotten_containers "$(data_root)" --engine-runs
+  clear_leftover_containers "$(data_root)" --engine-runs
   remove_stray_interfaces
 }
 

@@ -23,7 +23,7 @@ set_state_aside() {
   local -r folder=$(swarm_folder)
   local -r kept=$folder.damaged-$(date --utc +%Y%m%dT%H%M%SZ)
   if [[ $ARE_FILES_SAVED ]]; then stop_engine; else kill_engine; fi
-  stop_forgotten_containers "$(dirname "$folder")" || { restore_unit && exit 1; }
+  clear_leftover_containers "$(dirname "$folder")" || { restore_unit && exit 1; }
   [[ ! -e $folder ]] || mv "$folder" "$kept" || fail "could not rename $folder, and Docker is stopped. Fix that error, then run 'pulumi up' again"
   restart_engine || restart_without_more_files "$folder" "$kept"
   [[ ! -e $kept ]] || say "note: the host has left its swarm, and keeps its volumes. Its former swarm folder is kept as $kept"

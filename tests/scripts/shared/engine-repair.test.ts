@@ -182,6 +182,19 @@ describe("a container that has outlived its engine", () => {
   });
 });
 
+test("the next engine removes the container of a task that has never run, and no other", async () => {
+  const host = hostWithDamaged(NETWORKS);
+  for (const [ID, HasBeenStartedBefore] of Object.entries({ waiting: false, ended: true })) {
+    const config = { ID, Name: `/${ID}`, Created: "2027", Config: { Labels: TASK }, State: { Pid: 0 } };
+    host.write(`root/containers/${ID}/config.v2.json`, JSON.stringify({ ...config, HasBeenStartedBefore }));
+    host.write(`root/containers/${ID}/hostconfig.json`, '{"Memory":1}');
+  }
+
+  expect((await repair(host)).code).toBe(0);
+  const settingsOf = (id: string) => JSON.parse(host.read(`root/containers/${id}/hostconfig.json`)) as object;
+  expect(["waiting", "ended"].map(settingsOf)).toEqual([{ Memory: 1, AutoRemove: true }, { Memory: 1 }]);
+});
+
 describe("the interface of an overlay network that is left on the host", () => {
   const withInterfaces = (host: FakeHost) =>
     host
