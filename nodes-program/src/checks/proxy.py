@@ -8,12 +8,13 @@ import socket
 import ssl
 from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from enum import Enum, auto
 from functools import cache
 from typing import Optional
 
-from checks.visit import REQUEST_SECONDS, Response, Visitor
+from checks.visit import REQUEST_SECONDS, SHORT_SECONDS, Response, Visitor
 from client.maintenance_page import read_pass
 from model.maintenance_page import PAGE_ID, PASS_HEADER
 from model.spec import ServiceSpec
@@ -22,6 +23,11 @@ from shared.service_labels import INGRESS_LABEL
 
 AT_A_TIME = 8
 PROXY_ERROR = "The response seems to come from the proxy itself"
+# What Traefik responds if an entry point's redirection has nowhere to go.
+NO_SERVICE = 418
+# The middlewares of the entry points, and those that components/applications/ingress/traefik.ts puts there.
+MIDDLEWARES_FLAG = re.compile(r"--entrypoints\.https?\.http\.middlewares=(.+)", re.IGNORECASE)
+OWN_MIDDLEWARES = ("via", "retry")
 # The validity of a certificate in DER: two values of the type UTCTime. Python decodes only a certificate that
 # it trusts. An end after 2049 has another type.
 VALIDITY = re.compile(rb"\x30\x1e\x17\x0d\d{12}Z\x17\x0d(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)Z")
@@ -84,6 +90,20 @@ class Proxy:
         not been redeployed since an upgrade."""
         return self.spec.label(f"{INGRESS_LABEL}.address")
 
+    @property
+    def has_user_middlewares(self) -> bool:
+        """Whether the user's flags put a middleware in front of all sites. No request can bypass it."""
+        flags = map(MIDDLEWARES_FLAG.fullmatch, self.spec.template.container.get("Args") or [])
+        names = (name for flag in flags if flag for name in flag[1].split(","))
+        return any(name.partition("@")[0] not in OWN_MIDDLEWARES for name in names)
+
+    def is_refusal(self, response: Response) -> bool:
+        """Returns whether such a middleware has refused or redirected a request, as a login or an allow list
+        does. It responds before a router has set ID_HEADER, and its status can be configured."""
+        is_routed = "traefik" in response.headers.get("Via", "")
+        has_status = 300 <= response.status < 500 and response.status != NO_SERVICE
+        return is_routed and has_status and ID_HEADER not in response.headers and self.has_user_middlewares
+
     def problems(self, routes: Sequence[Route]) -> Mapping[Route, RouteProblem]:
         with ThreadPoolExecutor(AT_A_TIME) as pool:
             results = zip(routes, pool.map(self.problem_of, routes))
@@ -103,12 +123,14 @@ class Proxy:
             return RouteProblem.NO_RESPONSE
         return self.problem_in(route, responses)
 
-    @staticmethod
-    def problem_in(route: Route, responses: Sequence[Response]) -> Optional[RouteProblem]:
+    def problem_in(self, route: Route, responses: Sequence[Response]) -> Optional[RouteProblem]:
         """Returns the problem that the responses to a route's test requests show, if any. If the route has a
         test token, the first response has bypassed the middlewares."""
         first = responses[0]
         last = responses[-1]
+        if self.is_refusal(last):
+            return None
+
         is_routed = "traefik" in last.headers.get("Via", "")
         lacks_test_route = route.token and CHECK_HEADER not in first.headers
         if not is_routed or lacks_test_route:
@@ -157,6 +179,13 @@ class Proxy:
         except OSError:
             return b""
         return der if der and b"TRAEFIK DEFAULT CERT" not in der else b""
+
+
+def accepts_https(address: str) -> bool:
+    """Returns whether this manager can connect to port 443 of an address."""
+    with suppress(OSError), socket.create_connection((address, 443), SHORT_SECONDS):
+        return True
+    return False
 
 
 def expiry_of(certificate: bytes) -> Optional[float]:

@@ -170,7 +170,8 @@ def route_failure(proxy: Proxy, route: Route, had_page: bool) -> Optional[Violat
     if is_proxy_error(page.last) and not route.allows_5xx:
         fix = f"{PROXY_ERROR}: `digitalocean-swarm logs {proxy.spec.name}` may show why"
         return Violation(Rule.URL, url, f"{url} {page.symptom}", fix)
-    return url_violation(url, page.symptom, service) if page.fails(route.allows_5xx, had_page) else None
+    needs_page = had_page and not proxy.is_refusal(page.last)
+    return url_violation(url, page.symptom, service) if page.fails(route.allows_5xx, needs_page) else None
 
 
 def certificate_problems(proxy: Proxy, host: str, now: float, responds: bool) -> Iterator[Violation]:

@@ -43,6 +43,7 @@ from deploy.verify.assets import AssetCheck
 from deploy.verify.hidden_files import HiddenFiles
 from deploy.verify.not_undone import not_undone, rolled_back_specs
 from deploy.verify.permissions import report_permissions
+from deploy.verify.proxy_sites import ProxyCheck
 from deploy.verify.routes import RouteCheck
 from deploy.verify.services import ServiceCheck
 from deploy.verify.statuses import StatusCheck
@@ -135,12 +136,14 @@ class Deployment:
             recorded=facts.live.summary.pages if facts.live else (),
         )
         self.asset_check = AssetCheck(self.status_check)
+        self.proxy_check = ProxyCheck(self.console, self.request, swarm, plan, self.inherited is not None)
 
     def run(self) -> Outcome:
         """Applies and verifies the plan. After a success, cleans up and records the release. After a failure,
         undoes what can be undone."""
         self.status_check.save_baseline()
         self.asset_check.save_baseline()
+        self.proxy_check.save_baseline()
         self.recorder.begin()
         try:
             errors = (
@@ -150,6 +153,7 @@ class Deployment:
                 or self.finish(Goal.SERVICES)
                 or self.finish(Goal.DRAINED)
                 or self.recheck_routes_if_a_backend_stopped()
+                or self.check_proxy()
                 # A task may have crashed while the URLs were awaited.
                 or self.await_services(Goal.DRAINED)
             )
@@ -221,6 +225,11 @@ class Deployment:
         fronts = {route.service for route in self.route_check.routes}
         return self.check_routes() if any(map(self.status_check.stopped_behind, fronts)) else []
 
+    def check_proxy(self) -> list[Finding]:
+        """Checks the sites of all stacks if this stack is the proxy. `remaining_errors` checks a switch of
+        the load balancer, which must not be rolled back."""
+        return [] if self.proxy_check.is_switch else self.proxy_check.errors(self.monitor, self.poll_services)
+
     def check_pages(self) -> list[Finding]:
         errors = self.status_check.errors(self.monitor, self.poll_services)
         return errors or self.asset_check.errors(self.monitor, self.poll_services)
@@ -239,6 +248,12 @@ class Deployment:
             return [
                 "the stack was deployed, but does not work.",
                 *closing_lines(self.console, self.monitor.swarm, findings, action),
+            ]
+
+        if self.proxy_check.is_switch and (failed := self.proxy_check.errors(self.monitor, self.poll)):
+            return [
+                "the proxy was switched, but a site does not work.",
+                *closing_lines(self.console, self.monitor.swarm, failed),
             ]
 
         for line in self.status_check.downtime.notes(self.status_check.working):
@@ -272,6 +287,7 @@ class Deployment:
         for line in (
             *notes.unknown_lifecycle_notes(self.monitor),
             *notes.no_health_check_notes(self.monitor, with_urls),
+            *self.route_check.unchecked_notes(),
         ):
             self.console.say(f"note: {line}")
 
@@ -459,11 +475,11 @@ class Deployment:
             ]
             return findings, self.how_to_repair(symptoms)
 
-        if rollback.is_healthy:
+        sites = self.proxy_check.after_rollback(self.hand_over_if_requested) if rollback.is_healthy else []
+        if rollback.is_healthy and not sites:
             return findings, ""
-        return findings, with_command(
-            "The rollback has not repaired the stack. To see what works, run:", "digitalocean-swarm status"
-        )
+        result = "\n".join([*sites, "The rollback has not repaired the stack. To see what works, run:"])
+        return findings, with_command(result, "digitalocean-swarm status")
 
     def failure_closing(self, findings: Sequence[Finding], action: str, running: Sequence[str]) -> list[str]:
         """Returns the last lines of the error: what is still running, the evidence, and the action.

@@ -23,6 +23,7 @@ from model.traefik import Route
 
 CASES = json.loads((Path(__file__).parents[3] / "tests" / "url-cases.json").read_text())
 LIMITS = json.loads((Path(__file__).parents[3] / "tests" / "url-limits.json").read_text())
+WITH_MIDDLEWARE = {"ContainerSpec": {"Args": ["--entryPoints.http.http.middlewares=via@file,office@swarm"]}}
 
 
 def test_the_time_limits_are_those_of_status():
@@ -47,7 +48,10 @@ def test_the_shared_cases(monkeypatch, case):
         Thread(target=server.serve_forever, args=[0.01], daemon=True).start()
         monkeypatch.setattr(Proxy, "connect", lambda *_: socket.create_connection(server.server_address))
         monkeypatch.setattr(Proxy, "certificate", lambda *_: b"DER" * case.get("hasCertificate", True))
-        proxy, check = Proxy(ServiceSpec({"Name": "traefik"})), urls.UrlCheck("127.0.0.1")
+        proxy, check = (
+            Proxy(ServiceSpec({"Name": "traefik", "TaskTemplate": WITH_MIDDLEWARE})),
+            urls.UrlCheck("127.0.0.1"),
+        )
         monkeypatch.setattr(urls, "addresses_of", lambda _: [proxy.address] * case.get("pointsHere", True))
         check.pages = ["https://shop.example.org"] if case.get("needsPage") else []
         found = (

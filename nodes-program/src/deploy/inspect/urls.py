@@ -9,6 +9,7 @@ from typing import Optional, TypeVar
 from checks.proxy import AT_A_TIME, Proxy, RouteProblem
 from checks.urls import host_of, port_visitor
 from checks.visit import (
+    NO_PAGE,
     NO_RESPONSE,
     REDIRECTS,
     REQUEST_SECONDS,
@@ -56,7 +57,7 @@ class Url:
         responded instead, a second request bypasses the middlewares to detect a server error.
 
         The status becomes NO_RESPONSE if the proxy does not route the URL to this service, and 401 if only a
-        middleware responds with 403."""
+        middleware refuses the request."""
         route = self.route
         page = self.visitor().visit(self.test_url)
         if self.proxy is None:
@@ -66,6 +67,8 @@ class Url:
             RouteProblem.OTHER_SERVICE,
         ):
             return with_status(page, NO_RESPONSE)
+        if page.status in NO_PAGE and self.proxy.is_refusal(page.last):
+            return with_status(page, LOGIN)
         if not (route.token and route.has_middlewares and page.first.status in MIDDLEWARE_STATUSES):
             return page
 

@@ -1,17 +1,14 @@
 """Verifies that the URLs of a stack reach its services, and that other stacks' URLs still work."""
 
-import socket
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from typing import Optional
 
-from checks.proxy import AT_A_TIME, Proxy, RouteProblem, addresses_of
-from checks.visit import SHORT_SECONDS
-from client.inspect import local_node_id, poll_stack
+from checks.proxy import AT_A_TIME, Proxy, RouteProblem, accepts_https, addresses_of
+from client.inspect import local_node_id
 from deploy.apply.evidence import Finding, findings_of, with_command
 from deploy.apply.monitor import Monitor, Watched
 from deploy.apply.ports import describe, how_to_bind
@@ -21,7 +18,14 @@ from deploy.plan.operations import Plan
 from deploy.plan.traefik_labels import route_id
 from deploy.verify.downtime import Downtime
 from deploy.verify.statuses import StatusCheck
-from deploy.verify.suspects import changed_servers, logs_of, may_be_starting, possible_backends, with_logs
+from deploy.verify.suspects import (
+    changed_servers,
+    logs_of,
+    may_be_starting,
+    possible_backends,
+    runs_unchanged,
+    with_logs,
+)
 from deploy.verify.waiting import overdue_problems
 from model.spec import ServiceSpec
 from model.swarm import Availability, Swarm
@@ -76,21 +80,16 @@ class RouteCheck:
         self.allowed_to_fail: list[Route] = []
         specs = [service.spec for service in plan.services.values()]
         running = swarm.ingress.spec if swarm.ingress else None
-        planned = next((spec for spec in specs if spec.label(INGRESS_LABEL)), running)
         self.proxy: Optional[Proxy] = None
         # When the check of the routes began.
         self.began = 0.0
         self.neighbours: Sequence[Route] = []
-        self.is_ingress = planned is not running
-        self.route_ids = tuple(route_id(spec.name) for spec in specs if is_enabled(spec))
-        if (
-            running
-            and planned
-            and (self.is_ingress or self.route_ids)
-            and (via := self.proxy_address(running)) is not None
-        ):
-            self.proxy = Proxy(planned, via)
-            self.neighbours = self.working_routes_of_other_stacks(Proxy(running, via))
+        # proxy_sites.py checks a deployment of the proxy itself.
+        routed = (spec for spec in specs if is_enabled(spec) and not spec.label(INGRESS_LABEL))
+        self.route_ids = tuple(route_id(spec.name) for spec in routed)
+        if running and self.route_ids and (via := self.proxy_address(running)) is not None:
+            self.proxy = Proxy(running, via)
+            self.neighbours = self.working_routes_of_other_stacks(self.proxy)
 
     def proxy_address(self, running: ServiceSpec) -> Optional[str]:
         """Returns the address at which to test the routes, or an empty string for this manager's proxy. A
@@ -103,9 +102,8 @@ class RouteCheck:
         local = Proxy(running)
         node = self.swarm.data_node(self.swarm.services[running.name])
         via = node.address if local.is_direct and node else local.address
-        if via and not self.is_ingress:
-            with suppress(OSError), socket.create_connection((via, 443), SHORT_SECONDS):
-                return via
+        if via and accepts_https(via):
+            return via
         self.console.warn(
             "the routes were not tested, because the first manager is drained and cannot reach a proxy."
             " Check the URLs with `digitalocean-swarm status`"
@@ -266,18 +264,23 @@ class RouteCheck:
         if problem is RouteProblem.OTHER_SERVICE:
             # Test whether the service that responds instead belongs to this stack.
             to_this_stack = replace(route, ids=self.route_ids)
-            return bool(self.route_ids) and proxy.problem_of(to_this_stack) is not RouteProblem.OTHER_SERVICE
+            return proxy.problem_of(to_this_stack) is not RouteProblem.OTHER_SERVICE
 
-        is_silent = problem in (RouteProblem.NO_RESPONSE, RouteProblem.TIMEOUT)
-        if problem in (RouteProblem.NOT_LISTENING, RouteProblem.BAD_GATEWAY) or (
-            is_silent and not self.is_ingress
-        ):
-            return False
+        spec = self.swarm.services[route.service].spec
+        return problem is RouteProblem.NO_ROUTE and runs_unchanged(self.console.who, spec)
 
-        # This deployment is to blame only if the other service is unchanged, and still runs.
-        before = self.swarm.services[route.service].spec
-        now = poll_stack(self.console.who, before.stack)[0].services.get(route.service)
-        return now is not None and now.spec == before and any(task.is_running for task in now.tasks)
+    def unchecked_notes(self) -> Iterator[str]:
+        """Yields a note for each URL that a login or an allow list for all sites hides from the checks."""
+        proxy = self.proxy
+        if proxy is None or not proxy.has_user_middlewares:
+            return
+
+        for route in self.routes:
+            if proxy.is_refusal(proxy.visitor(route).visit(route.test_url).last):
+                yield (
+                    f"https://{route.url} was not checked, because a middleware in `ingress.flags` refuses"
+                    " this manager. Checks can bypass only the middlewares of a service's own routers"
+                )
 
     def await_certificates(self, before_poll: Callable[[], None]) -> None:
         """Waits until Traefik has certificates for the host names whose DNS records point to this host."""

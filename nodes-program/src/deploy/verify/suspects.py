@@ -5,12 +5,14 @@ from dataclasses import replace
 from typing import Optional
 
 from client.excerpt import Rank, highest_rank
+from client.inspect import poll_stack
 from deploy.apply.evidence import Finding, TaskLog
 from deploy.apply.monitor import SINCE_BEFORE, Monitor, Watched
 from deploy.apply.report import log_of
 from deploy.console import Console
 from deploy.plan.operations import Plan, ServicePlan, with_dependencies
 from model.service import Lifecycle
+from model.spec import ServiceSpec
 
 
 def possible_backends(plan: Plan, front: str) -> list[ServicePlan]:
@@ -42,6 +44,13 @@ def changed_servers(monitor: Monitor, services: Sequence[ServicePlan]) -> list[W
         for server in watched
         if server.plan.has_changed and server.spec.replicas and server.lifecycle is not Lifecycle.ONE_OFF
     ]
+
+
+def runs_unchanged(who: str, before: ServiceSpec) -> bool:
+    """Returns whether a service of another stack still has its spec, and a running task. Otherwise it is
+    failing on its own, or is in the middle of a deployment."""
+    now = poll_stack(who, before.stack)[0].services.get(before.name)
+    return now is not None and now.spec == before and any(task.is_running for task in now.tasks)
 
 
 def may_be_starting(servers: Sequence[Watched], since: float) -> bool:
