@@ -87,6 +87,14 @@ export async function lastCertificate(ingress: string): Promise<Partial<LastCert
   return (await lastStateOf("ingress", ingress)).byName<LastCertificate>("Certificate").get(ingress);
 }
 
+/** Returns the name of the certificate that the ingress's load balancer has, if there is a load balancer. */
+export async function lastBalancerCertificate(ingress: string): Promise<string | undefined> {
+  const balancers = (await lastStateOf("ingress", ingress)).byName<{
+    forwardingRules: readonly { certificateName?: string }[];
+  }>("LoadBalancer");
+  return balancers.get(ingress)?.forwardingRules?.find(rule => rule.certificateName)?.certificateName;
+}
+
 /** LEGACY: returns the IP of the ingress's load balancer if an earlier version created it without the PROXY protocol. */
 export async function balancerWithoutProxyProtocol(ingress: string): Promise<string | undefined> {
   const balancers = (await lastStateOf("ingress", ingress)).byName<{

@@ -34,3 +34,7 @@ export const isHostName = (text: string): boolean =>
 
 /** Returns the wildcard domain that covers a hostname: `*.example.com` for `shop.example.com`. */
 export const wildcardOf = (name: string): string => name.replace(/^[^.]+/, "*");
+
+/** Returns whether a certificate with these names is valid for a hostname, or for all hostnames of a wildcard. */
+export const covers = (names: readonly string[], host: string): boolean =>
+  names.includes(host) || names.includes(wildcardOf(host));

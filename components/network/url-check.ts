@@ -3,7 +3,7 @@
  * would. Both `pulumi up` and the `status` command use this check.
  */
 import * as assert from "node:assert/strict";
-import { type OutgoingHttpHeaders, request as plainRequest } from "node:http";
+import { type IncomingHttpHeaders, type OutgoingHttpHeaders, request as plainRequest } from "node:http";
 import { request } from "node:https";
 import { checkServerIdentity, TLSSocket } from "node:tls";
 
@@ -213,13 +213,19 @@ export function unreported(problems: readonly UrlProblem[], reported: Set<string
   return newProblems;
 }
 
-/** Returns whether an HTTPS request gets the status 200, whatever the server's certificate. */
-export function respondsOk(host: string, path: string, address: string): Promise<boolean> {
+/**
+ * Returns whether the proxy responds to an HTTPS request without a server error, whatever the server's certificate. A
+ * user's login or allow list may refuse the request.
+ */
+export function isProxyUp(host: string, path: string, address: string): Promise<boolean> {
   return httpsGet(host, path, address).then(
-    ({ response }) => response.statusCode === 200,
+    ({ response: { statusCode = 0, headers } }) => statusCode < 500 && isRouted(headers),
     () => false,
   );
 }
+
+/** Returns whether a router of the proxy has matched a request. */
+const isRouted = ({ via }: IncomingHttpHeaders): boolean => via?.includes("traefik") ?? false;
 
 /**
  * Sends an HTTPS GET request for `host` to `address`. Returns the response, the certificate's expiry date, whether
@@ -265,11 +271,12 @@ function responseProblems(route: Route, { response, page }: Visit<HttpResult>): 
   const problem = (what: string, todo: string): UrlProblem[] => [
     { kind: "answer", what: `${url} ${what}`, todo },
   ];
-  if (!headers.via?.includes("traefik"))
+  const noRouteAdvice = `The proxy has a route only while the service has a healthy task. \`digitalocean-swarm logs ${service}\` may show why it has none. If it has one, look for invalid labels in \`digitalocean-swarm logs traefik\``;
+  if (!isRouted(headers))
     return problem(
       `responds with ${statusCode}, and the request does not reach ${service}`,
       statusCode === 404
-        ? "The proxy has no route for this URL. Check that the service has a task, and look for invalid labels in the proxy's log"
+        ? noRouteAdvice
         : "Check that the ingress proxy is running and passes the load balancer's health check",
     );
 
@@ -285,9 +292,19 @@ function responseProblems(route: Route, { response, page }: Visit<HttpResult>): 
   if (id === "unavailable")
     return problem(
       `responds with ${statusCode}, because the proxy has no route to ${service}`,
-      "Check that the service has a task, and look for invalid labels in the proxy's log",
+      noRouteAdvice,
     );
-  if (id === undefined ? ids.length > 0 : !ids.includes(String(id)))
+
+  // An entry point's middlewares respond before a router has set the ID.
+  const isIntercepted = id === undefined && ids.length > 0 && isRefusal(statusCode);
+  const isRedirected = isIntercepted && (page.isLoop || page.headers["x-route-id"] !== undefined);
+  if (isIntercepted && !isRedirected && isRefusal(page.status)) {
+    const what = `${url} ${page.symptom} before the request reaches ${service}, so this machine has not checked ${service}`;
+    const todo =
+      "That is expected if `ingress.flags` has a login or an allow list for all sites. Otherwise another router takes the requests: narrow its rule";
+    return [{ kind: "setup", what, todo }];
+  }
+  if (id === undefined ? ids.length > 0 && !isRedirected : !ids.includes(String(id)))
     return problem(
       `reaches a service other than ${service}`,
       `Check with \`digitalocean-swarm status\` that ${service} has a task: while it is scaled to 0, the next matching route gets its requests. If ${service} has a task, narrow the rule of the other service's router`,
@@ -302,7 +319,7 @@ function responseProblems(route: Route, { response, page }: Visit<HttpResult>): 
   )
     return problem(
       `responds with ${statusCode}, because ${service} does not respond to the proxy`,
-      "Check the port in the service's `x-ports`, and the service's log",
+      `\`digitalocean-swarm logs ${service}\` may show why. Also check the port in the service's \`x-ports\``,
     );
   if (gatewayErrorLength && !allows5xx)
     return problem(
@@ -318,6 +335,12 @@ function responseProblems(route: Route, { response, page }: Visit<HttpResult>): 
 
   return statusProblems(route, page, url.replace("https://", ""));
 }
+
+/**
+ * Returns whether a login, an allow list or a redirect may respond with a status. An allow list may have any status of
+ * this range, but Traefik responds with 418 if a redirection has nowhere to go.
+ */
+const isRefusal = (status: number): boolean => status >= 300 && status < 500 && status !== 418;
 
 /**
  * Returns whether a 500 response comes from Traefik, which sends only the status text, without a content

@@ -14,6 +14,8 @@ export interface Surroundings {
   account(opts: pulumi.InvokeOptions): Account;
   /** Whether an address that a droplet's outputs lack may still appear in the account. */
   readonly reportsAddressesLate: boolean;
+  /** Whether the account tells the host names in a certificate that the user has uploaded. */
+  readonly knowsCertificates: boolean;
   /** Validates SSH keys that other resources have returned. */
   keyErrors(keys: KnownKeys): ValidationError[];
   /** Looks up `existingKey` in the account, and checks that it belongs to `privateKey`. */
@@ -41,6 +43,7 @@ export interface Surroundings {
 export const REAL: Surroundings = {
   account: opts => new Account(opts),
   reportsAddressesLate: true,
+  knowsCertificates: true,
   keyErrors,
   async existingKey(keys, opts) {
     const key = await new Account(opts).sshKey(String(keys.existingKey));

@@ -48,6 +48,7 @@ const unknown = (): Promise<undefined> => Promise.resolve(undefined);
 export const SIMULATED: Surroundings = {
   account: opts => new SimulatedAccount(opts),
   reportsAddressesLate: false,
+  knowsCertificates: false,
   keyErrors: () => [],
   existingKey: ({ existingKey }) => Promise.resolve({ fingerprint: String(existingKey), errors: [] }),
 

@@ -53,6 +53,7 @@ export interface SwarmIngressArgs {
   readonly records?: string[];
   /**
    * Name of a certificate that you have uploaded to DigitalOcean, for the load balancer. Required with `dns: elsewhere`.
+   * A new certificate must cover the names that your stacks serve.
    * @default a certificate that DigitalOcean obtains and renews, covering each domain, its wildcard and the `records`
    */
   readonly certificate?: pulumi.Input<string>;
@@ -69,7 +70,7 @@ export interface SwarmIngressArgs {
    * Further [flags for Traefik](https://doc.traefik.io/traefik/reference/install-configuration/configuration-options/), such as
    * `--log.level=INFO`. A flag replaces the proxy's own value, but adds to its `middlewares` and `trustedIPs`. The entry point
    * that serves the sites is `http` with a load balancer, and `https` without one. A change restarts the proxy, and is rolled back
-   * if the proxy does not start. Flags are not secret. @default []
+   * if the proxy does not start, or if a site that worked no longer does. Flags are not secret. @default []
    */
   readonly flags?: string[];
   /** The container images of the proxy. @default {} */

@@ -6,8 +6,9 @@ import { newResourceRetries } from "../../account/retries";
 import { replaceBalancerAdvice } from "../../common/advice";
 import { UserError } from "../../common/errors";
 import { ifCreated } from "../../common/skipped";
+import { CHECK_PATH } from "./health-check";
 import type { Site } from "./site";
-import { BEHIND_BALANCER, CHECK_PATH } from "./traefik";
+import { BEHIND_BALANCER } from "./traefik";
 
 /** The load balancer settings that come from the arguments of `SwarmIngress`. */
 export interface BalancerSettings {

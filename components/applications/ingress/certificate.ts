@@ -1,8 +1,8 @@
-/** The load balancer's Let's Encrypt certificate, which DigitalOcean obtains and renews. */
+/** The load balancer's certificate. Unless the user has uploaded one, DigitalOcean obtains and renews it. */
 import { createHash } from "node:crypto";
 
 import * as digitalocean from "@pulumi/digitalocean";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 
 import { isTokenExpired } from "../../account/account";
 import { newResourceRetries } from "../../account/retries";
@@ -10,6 +10,8 @@ import { reasonOf } from "../../common/errors";
 import { log } from "../../common/log";
 import { lastCertificate } from "../../last-state/ingress";
 import { wildcardOf } from "../../network/ingress";
+import { CoveredNames } from "./covered-names";
+import type { Owner } from "./dns";
 
 const REISSUED = "-reissued-";
 
@@ -22,17 +24,48 @@ export function certificateNames(domains: readonly string[], records: readonly s
   return names.filter(name => name.startsWith("*") || !names.includes(wildcardOf(name)));
 }
 
+interface BalancerCertificate {
+  /** Resolves once the certificate's names are checked. */
+  readonly certificateName: pulumi.Output<string>;
+  readonly coveredNames: CoveredNames;
+}
+
+/**
+ * Returns the user's certificate, or creates one for `names`. Returns `undefined` without either, which means that the
+ * ingress has no load balancer.
+ */
+export function certificateOf(
+  owner: Owner,
+  uploaded: pulumi.Input<string> | undefined,
+  names: readonly string[] | undefined,
+  zones: pulumi.Output<unknown>,
+): BalancerCertificate | undefined {
+  if (names) {
+    const coveredNames = new CoveredNames(owner, { names });
+    const checks = pulumi.all([zones, coveredNames.checkServedNames()]);
+    return {
+      coveredNames,
+      certificateName: makeCertificate(owner.ingress, names, checks, owner.parent).name,
+    };
+  }
+  if (uploaded === undefined) return undefined;
+
+  const coveredNames = new CoveredNames(owner, { uploaded });
+  const certificateName = pulumi.all([uploaded, coveredNames.checkServedNames()]).apply(([name]) => name);
+  return { coveredNames, certificateName };
+}
+
 /**
  * Creates the certificate.
- * @param zones - Resolves once the DNS zones are checked. DigitalOcean issues certificates only for domains in its own
- * DNS.
+ * @param checks - Resolves once the names and the DNS zones are checked. DigitalOcean issues certificates only for domains
+ * in its own DNS.
  * @param ingress - The Pulumi name of the `SwarmIngress`.
  * @param names - The host names that the certificate must cover.
  */
-export function makeCertificate(
+function makeCertificate(
   ingress: string,
   names: readonly string[],
-  zones: pulumi.Output<unknown>,
+  checks: pulumi.Output<unknown>,
   parent: pulumi.Resource,
 ): digitalocean.Certificate {
   return new digitalocean.Certificate(
@@ -40,7 +73,7 @@ export function makeCertificate(
     {
       name: chooseCertificateName(ingress, names, parent) as Promise<string>,
       type: "lets_encrypt",
-      domains: zones.apply(() => [...names]),
+      domains: checks.apply(() => [...names]),
     },
     // Create the replacement first: the provider cannot update a certificate, or delete one that the load balancer is using.
     { parent, ...newResourceRetries(), replaceOnChanges: ["*"], deleteBeforeReplace: false },

@@ -60,7 +60,7 @@ listen engine
 /** Returns the contents of the proxy's compose file. */
 export function proxyFile(settings: ProxySettings): string {
   const { form, images } = settings;
-  const { image, flags, ports, labels, graceSeconds } = traefikSettings(settings);
+  const { image, flags, ports, labels, tcp, graceSeconds } = traefikSettings(settings);
   const authority = "node" in form && form.serverCertificate;
   // The first manager's timer reads this label, and has the default: see nodes-program/src/certificates.
   const retryLabel = "node" in form && form.retrySeconds && { [RETRY_LABEL]: String(form.retrySeconds) };
@@ -110,7 +110,7 @@ export function proxyFile(settings: ProxySettings): string {
     },
     configs: {
       filter: { content: haproxyConfig(graceSeconds) },
-      middlewares: { content: JSON.stringify({ http: { middlewares: MIDDLEWARES } }) },
+      middlewares: { content: JSON.stringify({ http: { middlewares: MIDDLEWARES }, tcp }) },
       ...(authority && { "authority.pem": { content: authority } }),
     },
     networks: { web: { name: INGRESS_NETWORK }, filter: { internal: true } },

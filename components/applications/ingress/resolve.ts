@@ -4,6 +4,7 @@ import { isHostName } from "../../network/ingress";
 import { Dns, type SwarmIngressArgs } from "./args";
 import { certificateNames } from "./certificate";
 import type { WantedRecords } from "./dns";
+import { CHECK_ENTRY_POINT } from "./health-check";
 import { entryPointsOf } from "./traefik";
 
 /** The lowest and highest value that DigitalOcean accepts for a load balancer's `http_idle_timeout_seconds`. */
@@ -115,8 +116,8 @@ function checkCertificate(args: SwarmIngressArgs, reader: Reader): void {
 }
 
 /**
- * Refuses the mistakes in `flags` with which Traefik would still start. Only Traefik knows its options, so any other mistake
- * stops the new proxy, and the deployment is rolled back.
+ * Refuses the mistakes in `flags` that no deployment would notice. Only Traefik knows its options. Any other mistake stops
+ * the new proxy or breaks a site, and the deployment is rolled back.
  */
 function checkFlags({ flags = [], loadBalancer = true }: SwarmIngressArgs, reader: Reader): void {
   const addedEntryPoints = flags.flatMap(flag => /^--entrypoints\.([^.=]+)\.address=/i.exec(flag)?.[1] ?? []);
@@ -136,8 +137,14 @@ function checkFlags({ flags = [], loadBalancer = true }: SwarmIngressArgs, reade
         `the ingress needs Traefik's files where they are, for its middlewares and certificates; remove "${flag}"`,
       );
 
-    // Traefik would open an unknown entry point on a random port.
     const entryPoint = /^--entrypoints\.([^.=]+)/i.exec(flag)?.[1];
+    if (loadBalancer && entryPoint?.toLowerCase() === CHECK_ENTRY_POINT) {
+      const reason = `the entry point "${entryPoint}" is reserved for the load balancer's health check. Write \`http\`, the entry point that serves the sites`;
+      reader.addError(`flags[${i}]`, reason);
+      return;
+    }
+
+    // Traefik would open an unknown entry point on a random port.
     if (entryPoint && !entryPoints.includes(entryPoint.toLowerCase()))
       reader.addError(
         `flags[${i}]`,

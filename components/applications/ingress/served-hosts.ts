@@ -52,4 +52,4 @@ export function hostsIn(labels: Labels): string[] {
   return [...new Set([...routed, ...inRules])];
 }
 
-const hostOf = (url: string): string => url.replace(/^https:\/\//, "").replace(/\/.*/, "");
+export const hostOf = (url: string): string => url.replace(/^https:\/\//, "").replace(/\/.*/, "");

@@ -19,10 +19,11 @@ import { proxyStacks, registerIngress } from "../stack/program-ingress";
 import { SwarmStack } from "../stack/swarm-stack";
 import { INGRESS, type SwarmIngressArgs } from "./args";
 import { addressOf, makeBalancer } from "./balancer";
-import { makeCertificate } from "./certificate";
+import { certificateOf } from "./certificate";
 import { checkNameServers, makeRecords, zoneOf } from "./dns";
 import { recordsInUse, releaseRecords } from "./former-records";
 import { announceInterruptions } from "./interruptions";
+import { withFormerCheck } from "./legacy";
 import { retryIfMoved } from "./moved-names";
 import { proxyFile } from "./proxy";
 import { type IngressSettings, resolveIngress } from "./resolve";
@@ -89,9 +90,8 @@ export class SwarmIngress extends pulumi.ComponentResource {
     const dependsOn = formerAddress.then(async address => (address ? [await proxyDeployed] : []));
 
     // Create the certificate and the load balancer, if the ingress has them.
-    const certificateName = certificateNames
-      ? makeCertificate(name, certificateNames, checkedZones, this).name
-      : parsedArgs.certificate;
+    const { certificateName, coveredNames } =
+      certificateOf(owner, parsedArgs.certificate, certificateNames, checkedZones) ?? {};
     const balancer =
       certificateName === undefined
         ? undefined
@@ -168,7 +168,11 @@ export class SwarmIngress extends pulumi.ComponentResource {
     withProgramCluster(args.cluster, cluster => {
       cluster?.protection.include(name, this);
       if (cluster)
-        registerIngress(cluster.resource, { address: this.address, hasBalancer, certificateNames });
+        registerIngress(cluster.resource, {
+          address: this.address,
+          hasBalancer,
+          whyUncovered: host => coveredNames?.whyRefused(host),
+        });
       return pulumi.output(undefined);
     });
     this.registerOutputs({
@@ -234,7 +238,7 @@ export class SwarmIngress extends pulumi.ComponentResource {
     const isNameKept = args.name === undefined ? refuseRenamedProxy(name) : undefined;
     const compose = pulumi
       .all([{ form, images, accessLog, flags, timeoutSeconds }, isNameKept])
-      .apply(([settings]) => proxyFile(settings));
+      .apply(async ([settings]) => proxyFile(await withFormerCheck(name, args.name ?? name, settings)));
     const redeploy = pulumi
       .all([site.maintenance, args.redeploy ?? ""])
       .apply(words => words.join(" ").trim());

@@ -6,10 +6,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { log } from "../../common/log";
 import { known } from "../../common/run";
 import { lastBalancerAddress, publishedAddresses } from "../../last-state/ingress";
-import { respondsOk } from "../../network/url-check";
+import { isProxyUp } from "../../network/url-check";
 import { surroundings } from "../../surroundings/surroundings";
 import { TTL_SECONDS } from "./dns";
-import { CHECK_PATH } from "./traefik";
+import { CHECK_PATH } from "./health-check";
 
 const PAUSE_MS = 500;
 /** A name that no service has. A service could respond with 200 after the route of the health check is gone. */
@@ -79,7 +79,7 @@ export async function untilProxySwitches(
   const done = new AbortController();
   const watch = async (): Promise<never[]> => {
     // The timer must not keep the program alive after Pulumi has given up on the deployment.
-    while (!done.signal.aborted && (await respondsOk(CHECK_HOST, CHECK_PATH, address)) !== turnsOn)
+    while (!done.signal.aborted && (await isProxyUp(CHECK_HOST, CHECK_PATH, address)) !== turnsOn)
       await sleep(PAUSE_MS, undefined, { ref: false });
     return [];
   };

@@ -21,11 +21,10 @@ import { INGRESS_LABEL, INGRESS_NETWORK, NAMES_LABEL } from "../../network/ingre
 import { PASS_HEADER } from "../../network/maintenance-page";
 import type { LetsEncryptOptions, ProxyImages } from "./args";
 import { FORGED_HEADERS } from "./forwarding-headers";
+import { CHECK_ADDRESS, CHECK_ENTRY_POINT, checkLabels, checkRouting } from "./health-check";
 
 /** The port on the managers that the load balancer forwards requests to. */
 export const BEHIND_BALANCER = 8480;
-/** The path of the load balancer's health check. */
-export const CHECK_PATH = "/.well-known/ingress-ping";
 /**
  * How long a proxy keeps serving requests after it is told to stop. It fails its health check during this time, and the
  * load balancer needs 15 s to notice that.
@@ -46,6 +45,8 @@ interface BehindBalancer {
   readonly trusted: string;
   /** The host names that the certificate covers, if they are known. */
   readonly certificateNames?: readonly string[];
+  /** LEGACY: whether the health check shares the entry point of the sites. See legacy.ts. */
+  readonly sharesEntryPoint?: boolean;
 }
 
 export interface Direct extends pulumi.Unwrap<LetsEncryptOptions> {
@@ -104,7 +105,7 @@ export const MIDDLEWARES = {
   },
 };
 
-/** Returns the names of the proxy's entry points. */
+/** Returns the names of the entry points that a user's flags may configure. */
 export const entryPointsOf = (hasBalancer: boolean): string[] => (hasBalancer ? ["http"] : ["http", "https"]);
 
 /** Returns Traefik's flags for the entry point that serves the sites. */
@@ -123,15 +124,22 @@ interface TraefikSettings {
   readonly flags: readonly string[];
   readonly ports: readonly number[];
   readonly labels: Readonly<Record<string, string>>;
+  /** The `tcp` section of the dynamic configuration. */
+  readonly tcp?: object;
   /** The longest time that Traefik may need to stop. */
   readonly graceSeconds: number;
 }
 
 /** Returns Traefik's settings for serving plain HTTP behind a load balancer. */
 function behindBalancer(
-  { trusted, certificateNames }: BehindBalancer,
+  { trusted, certificateNames, sharesEntryPoint }: BehindBalancer,
   timeoutSeconds: number,
 ): TraefikSettings {
+  const drain = `transport.lifeCycle.requestAcceptGraceTimeout=${DRAIN_SECONDS}s`;
+  const checkFlags = [`address=${CHECK_ADDRESS}`, "http.tls=true", drain].map(
+    flag => `--entryPoints.${CHECK_ENTRY_POINT}.${flag}`,
+  );
+
   return {
     flags: [
       ...entryPointFlags("http", BEHIND_BALANCER, timeoutSeconds),
@@ -139,22 +147,17 @@ function behindBalancer(
       // Also trust the load balancer's `X-Forwarded-For` header. LEGACY: a load balancer created by an older version of this
       // package sends that header until it is switched to the PROXY protocol.
       `--entryPoints.http.forwardedHeaders.trustedIPs=${trusted}`,
-      `--entryPoints.http.transport.lifeCycle.requestAcceptGraceTimeout=${DRAIN_SECONDS}s`,
+      `--entryPoints.http.${drain}`,
       "--ping.manualRouting=true",
+      ...(sharesEntryPoint ? [] : checkFlags),
     ],
     ports: [BEHIND_BALANCER],
     labels: {
       [INGRESS_LABEL]: "loadBalancer",
       ...(certificateNames && { [NAMES_LABEL]: certificateNames.join(" ") }),
-      // The route for the load balancer's health check is defined in labels, like the routes of all other services. The
-      // check therefore passes only after Traefik has loaded the services' routes.
-      "traefik.enable": "true",
-      "traefik.http.routers.ping.rule": `Path(\`${CHECK_PATH}\`)`,
-      "traefik.http.routers.ping.priority": "1000000",
-      "traefik.http.routers.ping.service": "ping@internal",
-      // Traefik requires a port for every Swarm service. No traffic is sent to this one.
-      "traefik.http.services.ping.loadBalancer.server.port": "80",
+      ...checkLabels(!sharesEntryPoint),
     },
+    tcp: sharesEntryPoint ? undefined : checkRouting(trusted),
     graceSeconds: DRAIN_SECONDS + LAST_REQUESTS_SECONDS,
   };
 }

@@ -8,11 +8,8 @@ import type { Snapshot } from "../../last-state/stacks";
 export interface ProgramIngress {
   readonly address: pulumi.Output<string>;
   readonly hasBalancer: boolean;
-  /**
-   * The host names that the load balancer's certificate covers. Undefined if the user uploaded the certificate, or if there
-   * is no load balancer.
-   */
-  readonly certificateNames?: readonly string[];
+  /** Returns why the load balancer's certificate rules out a host name, if it does. */
+  readonly whyUncovered: (host: string) => Promise<string | undefined> | undefined;
 }
 
 /**

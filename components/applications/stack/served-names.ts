@@ -7,7 +7,6 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { ValidationError } from "../../common/errors";
 import { isPlugin, oncePerRun } from "../../common/run";
 import { hadIngress } from "../../last-state/ingress";
-import { wildcardOf } from "../../network/ingress";
 import { waitInProgram } from "../../surroundings/program-end";
 import { ingressOf, type ProgramIngress, whenIngressIsDeclared } from "./program-ingress";
 
@@ -36,27 +35,28 @@ export async function unservedUrlErrors(
   const stackByUrl = owners().get(cluster) ?? new Map<string, string>();
   owners().set(cluster, stackByUrl);
 
-  return Object.entries(urls).flatMap(([url, service]) => {
+  const errors = Object.entries(urls).map(async ([url, service]) => {
     const owner = stackByUrl.get(url) ?? stack;
     stackByUrl.set(url, owner);
     const reasons = [
       owner !== stack &&
         `the stack ${owner} also uses ${url}; give each stack its own host name, using a variable`,
-      ingress && whyNotServed(url.replace(/\/.*/, ""), ingress),
+      ingress && (await whyNotServed(url.replace(/\/.*/, ""), ingress)),
       !ingress &&
         !mayComeLater &&
         "the cluster has no ingress; add `ingress` to its configuration, or a SwarmIngress. To do without an ingress, remove `x-ports`",
     ];
     return reasons.flatMap(reason => (reason ? { path: `services.${service}.x-ports`, reason } : []));
   });
+  return (await Promise.all(errors)).flat();
 }
 
 /** Returns why the ingress has no certificate for a host name, or `undefined` if no reason is known. */
-function whyNotServed(host: string, { hasBalancer, certificateNames }: ProgramIngress): string | undefined {
+async function whyNotServed(
+  host: string,
+  { hasBalancer, whyUncovered }: ProgramIngress,
+): Promise<string | undefined> {
   if (host.startsWith("*") && !hasBalancer)
     return `${host} needs a wildcard certificate, which requires a load balancer; list each host name, or set \`loadBalancer: true\``;
-  if (!certificateNames || certificateNames.some(name => name === host || name === wildcardOf(host)))
-    return undefined;
-  const parent = host.replace(/^[^.]+\./, "");
-  return `the certificate covers ${certificateNames.join(", ")}, but not ${host}; add ${parent.includes(".") ? parent : host} to the \`domains\` of the ingress`;
+  return whyUncovered(host);
 }

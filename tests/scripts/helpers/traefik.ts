@@ -10,6 +10,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { execa, type Subprocess } from "execa";
 
+import { CHECK_ADDRESS } from "../../../components/applications/ingress/health-check";
 import { proxyFile } from "../../../components/applications/ingress/proxy";
 import type { ProxySettings } from "../../../components/applications/ingress/traefik";
 
@@ -17,6 +18,8 @@ type Program = Subprocess<{ all: true; reject: false }>;
 
 export const HOST = "shop.example.org";
 const LOOPBACK = "127.0.0.1";
+/** The only address in the proxy's VPC. */
+export const BALANCER = "127.0.0.2";
 const PROCESS_MS = 600_000;
 const WAIT_MS = 60_000;
 
@@ -33,6 +36,8 @@ export interface ProxyOptions extends Partial<Pick<ProxySettings, "flags">> {
   readonly authority?: string;
   /** Serves the Engine API, from which the proxy reads the route. @default a file has the route */
   readonly engine?: http.Server;
+  /** The status of `HOST` once Traefik has read its route. @default 200 */
+  readonly status?: number;
 }
 
 export interface RunningProxy {
@@ -87,10 +92,14 @@ export class Loopback {
     authority,
     flags,
     engine,
+    status = 200,
   }: ProxyOptions): Promise<RunningProxy> {
     // Without an authority nothing is ordered, but no test may know the address of Let's Encrypt.
     const server = authority ?? `https://${LOOPBACK}:${port}`;
-    const form = { address: LOOPBACK, ...(hasBalancer ? { trusted: "10.0.0.0/16" } : { node: "m", server }) };
+    const form = {
+      address: LOOPBACK,
+      ...(hasBalancer ? { trusted: `${BALANCER}/32` } : { node: "m", server }),
+    };
     const file = proxyFile({ form, timeoutSeconds: 600, flags }).replaceAll("$$", "$");
     const { services, configs } = JSON.parse(file) as ComposeFile;
 
@@ -102,7 +111,9 @@ export class Loopback {
       services: { shop: { loadBalancer: { servers: [{ url: `http://${LOOPBACK}:${port}` }] } } },
     };
     for (const name of ["dynamic", "certificates", "questions"]) mkdirSync(path.join(root, name));
-    writeFileSync(path.join(root, "dynamic/middlewares.yaml"), configs.middlewares.content);
+    const checkAddress = `${LOOPBACK}:${await freePort()}`;
+    const middlewares = configs.middlewares.content.replace(CHECK_ADDRESS, checkAddress);
+    writeFileSync(path.join(root, "dynamic/middlewares.yaml"), middlewares);
     if (engine) {
       this.servers.push(engine);
       await once(engine.listen(path.join(root, "questions/filter")), "listening");
@@ -113,8 +124,9 @@ export class Loopback {
     const ports = { 80: await freePort(), 443: await freePort(), 8480: await freePort() };
     const args = services.traefik.command.map(flag =>
       flag
+        .replace(CHECK_ADDRESS, checkAddress)
         .replace(/=(unix:\/\/)?\//, `=$1${root}/`)
-        .replace(/=:(80|443|8480)$/, (_, written: "80") => `=${LOOPBACK}:${ports[written]}`),
+        .replace(/(?<=address)=:(80|443|8480)$/, (_, written: "80") => `=${LOOPBACK}:${ports[written]}`),
     );
     const process = this.start("traefik", args, authority ? { LEGO_CA_CERTIFICATES: this.certificate } : {});
     let log = "";
@@ -132,7 +144,7 @@ export class Loopback {
       });
       return responseTo(request.end(body));
     };
-    await waitFor("Traefik's route", process, async () => (await send()).resume().statusCode === 200);
+    await waitFor("Traefik's route", process, async () => (await send()).resume().statusCode === status);
     return { process, ports, send, log: () => log };
   }
 

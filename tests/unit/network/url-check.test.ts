@@ -10,7 +10,7 @@ import * as path from "node:path";
 import { urlProblems, urlTable, withAssetProblem } from "../../../commands/verbs/status/urls";
 import { lookUp } from "../../../components/network/name-lookup";
 import { httpRanges } from "../../../components/network/ports";
-import { checkPort, checkUrl } from "../../../components/network/url-check";
+import { checkPort, checkUrl, isProxyUp } from "../../../components/network/url-check";
 import { needing } from "../../needs";
 
 const test = needing("openssl");
@@ -186,6 +186,26 @@ test("if another service responds, the advice begins with the tasks", async () =
   answer.headers = { ...PROXIED, "x-route-id": "other" };
   const status = await checkUrl(ROUTE, address());
   expect(status.problems[0]?.todo).toMatch(/shop_web has a task.*If shop_web has a task, narrow/);
+});
+
+test.each([
+  [404, {}],
+  [503, { ...PROXIED, "x-route-id": "unavailable" }],
+])("without a route (%d), the advice names the service's log before the proxy's", async (status, headers) => {
+  answer = { status, headers };
+  const { problems } = await checkUrl(ROUTE, address());
+  expect(problems[0]?.todo).toMatch(/^[^`]*`digitalocean-swarm logs shop_web`.*logs traefik/);
+});
+
+test.each([
+  [200, PROXIED, true],
+  [403, PROXIED, true],
+  [503, PROXIED, false],
+  [404, {}, false],
+  [503, {}, false],
+])("whether %d with %j shows that the proxy is up: %s", async (status, headers, isUp) => {
+  answer = { status, headers };
+  expect(await isProxyUp("check.invalid", "/", address())).toBe(isUp);
 });
 
 test("the time limits are those of the alerts", async () => {

@@ -59,6 +59,11 @@ export function hasImage(history: StackHistory, image: string): boolean {
   return services.some(({ settings }) => settings.image === digest(image));
 }
 
+/** Returns whether a service had this command in the last successful deployment. */
+export function hasCommand(history: StackHistory, service: string, command: readonly string[]): boolean {
+  return getOwnProperty(baselineOf(history)?.before.services, service)?.settings.command === digest(command);
+}
+
 /** A failed first build leaves the stack in the state, although no deployment has begun. */
 export const hasNeverBegun = ({ isNew, deployment, savedMounts, uploadedFor }: StackHistory): boolean =>
   isNew || (!deployment && !savedMounts && !uploadedFor);

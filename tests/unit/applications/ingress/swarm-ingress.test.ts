@@ -180,6 +180,10 @@ test.each<[Partial<SwarmIngressArgs>, RegExp]>([
   [{ flags: ["\u2014log.level=INFO"] }, /flags\[0\]: .* must be one flag/],
   [{ flags: ["--entryPoints.https.http3"] }, /flags\[0\]: .* no entry point "https". With .* `http`/],
   [{ flags: ["--entrypoints.websecure.http3"], loadBalancer: false }, /"websecure". Without .* `https`/],
+  [
+    { flags: ["--entryPoints.Balancer-Check.address=:81"] },
+    /flags\[0\]: .* is reserved for the load balancer/,
+  ],
   [{ flags: ["--providers.file.watch=false"] }, /flags\[0\]: the ingress needs Traefik's files/],
   [{ flags: ["--certificatesResolvers.acme.acme.storage=/a"] }, /flags\[0\]: the ingress needs/],
   [{ dns: "elsewhere" }, /certificate: is missing/],

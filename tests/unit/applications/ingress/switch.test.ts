@@ -27,13 +27,13 @@ afterEach(() => jest.restoreAllMocks());
 test.each([true, false])(
   "the DNS records change when the health check turns %s, before the deployment ends",
   async turnsOn => {
-    const check = jest.spyOn(urls, "respondsOk").mockResolvedValueOnce(!turnsOn).mockResolvedValue(turnsOn);
+    const check = jest.spyOn(urls, "isProxyUp").mockResolvedValueOnce(!turnsOn).mockResolvedValue(turnsOn);
     expect(await wait(turnsOn, deferred<pulumi.Resource>()[0])).toEqual([]);
     expect(check).toHaveBeenCalledTimes(2);
   },
 );
 
 test("if this machine cannot reach the new load balancer, the DNS records depend on the deployment", async () => {
-  jest.spyOn(urls, "respondsOk").mockResolvedValue(false);
+  jest.spyOn(urls, "isProxyUp").mockResolvedValue(false);
   expect(await wait(true, Promise.resolve(proxy))).toEqual([proxy]);
 });
