@@ -17,6 +17,7 @@ import { say } from "../../runner/make-world";
 import { lastOfItsCluster, needsRelease, type Scenario } from "../../runner/scenario";
 import { failing, type World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
+import { balancerCases } from "./balancer";
 import { casesOf, casesWithTraffic } from "./cases";
 import { certificateCases, ON_WORKER } from "./certificates";
 import { changesFlags } from "./flags";
@@ -88,8 +89,10 @@ async function behindBalancer(world: World): Promise<void> {
     await world.lab.behaveAsUsual();
   });
   const { log } = await world.up({ ...config, stacks: { shop } }, { env });
-  assert.match(log, /shop_any serves https:\/\/\*.example.org/);
   const site = { name: "", address: world.output("ingressAddress"), ca: await labAuthority(world) };
+  await balancerCases({ world, config: { ...config, stacks: { shop } }, env, site });
+
+  assert.match(log, /shop_any serves https:\/\/\*.example.org/);
   assert.match(await visit({ ...site, name: `anything.${DOMAIN}` }, "/api"), /^200 shop_any \/api/);
   await serves(world, { ...config, stacks: { shop } }, env, site, log);
 
@@ -105,6 +108,12 @@ async function behindBalancer(world: World): Promise<void> {
     ["verified"],
   );
   await world.unchanged(renamed, { env });
+
+  // One update removes a domain from the certificate, and its name from the stack.
+  const store = stackOf({ web: SHOP.web });
+  await world.up({ ...config, ingress: { ...INGRESS, domains: [OTHER] }, stacks: { store } }, { env });
+  assert.match(await visit({ ...site, name: `shop.${DOMAIN}` }), /^200 store_web/);
+  await assert.rejects(visit({ ...site, name: `api.stage.${DOMAIN}` }), /altnames/);
 }
 
 async function withoutBalancer(world: World, outside: Outside): Promise<void> {
