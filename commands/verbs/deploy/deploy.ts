@@ -19,9 +19,10 @@ import { adviceForLogin } from "../../pulumi/login";
 import { Costs } from "./costs";
 import { describeEdits, type Edit, keepsChanging, watchFiles } from "./edits";
 import { type Listener, runEngine } from "./engine";
-import { History } from "./history";
+import { History, type LiveCommit } from "./history";
 import { installedVersionWarning } from "./installed-version";
 import { Narrator } from "./narrator";
+import { Repairs } from "./repairs";
 import { RunRecord } from "./run-record";
 import { Screen } from "./screen";
 
@@ -69,7 +70,9 @@ async function updateAtOnce(source: Source): Promise<number> {
   );
 
   const unpulled = narrator.checkoutWarning && (await history.unpulledCommit());
-  if (unpulled) return refuseChanges(source, unpulled);
+  const status = unpulled ? await refuseChanges(source, unpulled) : undefined;
+  if (status !== undefined) return status;
+
   return runPulumi(source, narrator, {
     args: UP,
     env: { ...record.env, [DESCRIBE_VARIABLE]: "true" },
@@ -78,16 +81,19 @@ async function updateAtOnce(source: Source): Promise<number> {
 }
 
 /**
- * Runs only a preview for a checkout that has yet to pull the live commit. Returns the exit status.
- * @throws CommandFailed if the preview has changes, which would undo that commit.
+ * Runs a preview for a checkout that has yet to pull the live commit. Returns the exit status, or `undefined` if the update
+ * must follow, because it is a repair or a restore.
+ * @throws CommandFailed if the preview has other changes, which would undo that commit.
  */
-async function refuseChanges(source: Source, commit: string): Promise<number> {
+async function refuseChanges(source: Source, { commit, description }: LiveCommit): Promise<number | undefined> {
   const narrator = new Narrator(new Screen(), true);
-  const status = await runPulumi(source, narrator, { args: ["preview"], env: new RunRecord().env });
+  const repairs = new Repairs();
+  const status = await runPulumi(source, narrator, { args: ["preview"], env: new RunRecord().env, onEvent: repairs.onEvent });
+  if (repairs.areRequested(".", commit)) return undefined;
   if (!narrator.hasChanges && (status === 0 || !narrator.hasBegun)) return status;
 
   throw new CommandFailed(
-    `nothing was deployed, because this checkout lacks ${commit}, which its upstream branch has. Run \`git pull\`, and deploy again. To undo that commit, pull and revert it, or deploy without \`--yes\`, and confirm`,
+    `nothing was deployed, because this checkout lacks ${description}, which its upstream branch has. Run \`git pull\`, and deploy again. To undo that commit, pull and revert it, or deploy without \`--yes\`, and confirm`,
   );
 }
 

@@ -32,6 +32,11 @@ interface Entry {
   readonly resourceChanges?: Readonly<Record<string, number>> | null;
 }
 
+export interface LiveCommit {
+  readonly commit: string;
+  readonly description: string;
+}
+
 interface Contents {
   readonly firstPage: readonly Entry[];
   /** The newest update or destroy that has changed a resource, even if that run has failed afterwards. */
@@ -68,11 +73,11 @@ export class History {
     return missingCommitWarning(".", live.description, "deployment");
   }
 
-  /** Describes the commit of the last change, if the checkout lacks that commit and `git pull` would bring it. */
-  public async unpulledCommit(): Promise<string | undefined> {
+  /** Returns the commit of the last change, if the checkout lacks that commit and `git pull` would bring it. */
+  public async unpulledCommit(): Promise<LiveCommit | undefined> {
     const contents = await this.contents;
     const live = contents instanceof CommandFailed ? undefined : missingCommitIn(contents);
-    return live && lacksOnlyPull(".", live.commit) ? live.description : undefined;
+    return live && lacksOnlyPull(".", live.commit) ? live : undefined;
   }
 
   /**
@@ -88,7 +93,7 @@ export class History {
 }
 
 /** Returns the commit of the last change, if the checkout lacks it. After a destroy, no commit is live. */
-function missingCommitIn({ lastChange }: Contents): { commit: string; description: string } | undefined {
+function missingCommitIn({ lastChange }: Contents): LiveCommit | undefined {
   const { "git.head": commit = "", "git.author": author } = lastChange?.environment ?? {};
   if (lastChange?.kind !== "update" || !isCommitHash(commit) || hasCommit(".", commit)) return undefined;
 

@@ -1,6 +1,6 @@
 /** Two colleagues use the real Pulumi CLI, with one state in an S3 server. */
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
@@ -153,6 +153,28 @@ withTeam(
     expect(bob.live).toBe("third");
   },
 );
+
+/** A node's join, with the triggers of a real one. Without a script, it connects to no host. */
+const JOIN = `new (require("@pulumi/command").remote.Command)(
+  "swarm-manager-0-join",
+  { connection: { host: "${HOST}" }, triggers: ["7010", "0 " + (new pulumi.Config().get("reconcile") ?? "")] },
+  { parent: new pulumi.ComponentResource("digitalocean-swarm:index:Swarm", "swarm") },
+);
+`;
+
+withTeam("--yes lets an outdated checkout repair, but not undo a colleague's repair", async () => {
+  const { ann, bob } = await team();
+  appendFileSync(path.join(ann.dir, "index.js"), JOIN);
+  commitAll(ann.dir, "Add a node");
+  await bob.run("git pull");
+  await ann.run("pulumi config set reconcile monday");
+  await ann.release("second");
+
+  expect(await bob.run("! digitalocean-swarm deploy --yes")).toContain("nothing was deployed");
+  expect(await bob.run("pulumi config set reconcile tuesday; digitalocean-swarm deploy --yes")).toMatch(
+    /lacks the live commit[^]*reconciled the nodes/i,
+  );
+});
 
 withTeam("a yes applies to the previewed Pulumi stack, after one prompt for the passphrase", async () => {
   const { ann } = await team();
