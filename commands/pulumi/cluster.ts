@@ -26,6 +26,8 @@ export interface Cluster {
   readonly stacks?: readonly string[];
   /** The warnings of those stacks' last deployments about sample signing keys. */
   readonly sampleKeys?: readonly string[];
+  /** Set if the Pulumi stack's state shows that the setting `backup` saves the swarm's state. */
+  readonly hasSwarmBackups?: boolean;
   /** The address at which clients reach one of the swarm's managers. */
   readonly controlEndpoint: string;
   readonly user: string;

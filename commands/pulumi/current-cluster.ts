@@ -2,6 +2,7 @@
  * Completes a cluster from the stack's state. A failed `pulumi up` leaves the stack's outputs outdated: they may list a
  * droplet that was replaced, and lack its successor.
  */
+import { valuesIn } from "../../components/last-state/commands";
 import { formatIn, STATE_FORMAT } from "../../components/last-state/format";
 import type { NodeOutput } from "../../components/nodes/node";
 import { CommandFailed } from "../common/process";
@@ -48,10 +49,20 @@ export function clusterOf({ outputs, state }: Stack): Cluster {
     throw new CommandFailed(
       'this Pulumi stack has no cluster yet: deploy to create the cluster. If the cluster exists already, check `pulumi stack ls` and `pulumi whoami --verbose` first, or see "The state is lost" in docs/recovery.md',
     );
-  return withUnlistedDroplets(
+
+  const cluster = withUnlistedDroplets(
     withCurrentNodes(readCluster(hasOutputs ? outputs : { componentOutputs }), state),
     state,
   );
+  return state.some(resource => schedulesBackups(resource, cluster)) ? { ...cluster, hasSwarmBackups: true } : cluster;
+}
+
+/** Returns whether a resource is a Command that has turned on the backups of a cluster's swarm. */
+function schedulesBackups({ urn, outputs }: StateResource, { clusterId }: Cluster): boolean {
+  if (!/:Swarm\$command:remote:Command::.*-backup$/.test(urn)) return false;
+
+  const { wanted, settings } = valuesIn(outputs?.stdin);
+  return wanted === "on" && valuesIn(settings).cluster === clusterId;
 }
 
 /** Returns the cluster with the outputs of its `SwarmCluster`, which Pulumi saves even if a deployment fails afterwards. */

@@ -9,11 +9,15 @@ export interface NodeInAccount {
   readonly droplet?: AccountDroplet;
 }
 
-/** Returns an outage for each node whose droplet is deleted or powered off. @param managers - All managers of the swarm. */
-export function outagesOf(nodes: readonly NodeInAccount[], managers: readonly NodeInAccount[]): Problem[] {
+/**
+ * Returns an outage for each node whose droplet is deleted or powered off.
+ * @param managers - All managers of the swarm.
+ * @param hasBackups - Whether the setting `backup` saves the swarm's state.
+ */
+export function outagesOf(nodes: readonly NodeInAccount[], managers: readonly NodeInAccount[], hasBackups = false): Problem[] {
   return nodes.flatMap(({ name, droplet }) => {
     if (!droplet)
-      return { about: name, what: `the droplet of ${name} was deleted`, todo: adviceAfterDeletion(managers) };
+      return { about: name, what: `the droplet of ${name} was deleted`, todo: adviceAfterDeletion(managers, hasBackups) };
     if (droplet.status !== "off") return [];
 
     return {
@@ -25,11 +29,14 @@ export function outagesOf(nodes: readonly NodeInAccount[], managers: readonly No
 }
 
 /** Returns the advice for a deleted droplet, which depends on whether enough managers are left for a quorum. */
-function adviceAfterDeletion(managers: readonly NodeInAccount[]): string {
+function adviceAfterDeletion(managers: readonly NodeInAccount[], hasBackups: boolean): string {
   const remainingManagers = managers.filter(({ droplet }) => droplet).length;
   if (2 * remainingManagers > managers.length) return "Run `pulumi up --refresh` to create a new droplet";
   const recover = "raise swarm.generation by one, and run `pulumi up --refresh`";
-  return remainingManagers > 0
-    ? `Too few managers are left for a quorum. To recover, ${recover}; see docs/recovery.md`
-    : `No manager is left, unless the API token belongs to another account. To form a new swarm, ${recover}. ${REVERT_FIRST}. Services wait until you have imported their data; see docs/recovery.md`;
+  if (remainingManagers > 0) return `Too few managers are left for a quorum. To recover, ${recover}; see docs/recovery.md`;
+
+  const purpose = hasBackups
+    ? "To restore the swarm from its backup, set `backup.restore.identity` to the backup's private key"
+    : "To form a new swarm";
+  return `No manager is left, unless the API token belongs to another account. ${purpose}, ${recover}. ${REVERT_FIRST}. Services wait until you have imported their data; see docs/recovery.md`;
 }

@@ -3,6 +3,7 @@ import type { ExistingCluster } from "../account/existing-cluster";
 import { raise, UserError, type ValidationError } from "../common/errors";
 import { known } from "../common/run";
 import type { RunningSettings } from "../last-state/settings";
+import { lastSwarm } from "../last-state/swarm";
 import type { Wanted } from "./wanted";
 
 export const NEW_CLUSTER_ADVICE =
@@ -58,7 +59,8 @@ export async function refuseFixedSettings(wanted: Wanted, existingCluster: Exist
     // change of `advertise` causes only the error above, and not a second error for `dataPath`.
     ...compare("swarm.dataPath", swarm.dataPath ?? last.settings["swarm.advertise"]?.[0]),
     ...compare("swarm.listenPort", swarm.ports.listen),
-    ...compare("swarm.dataPathPort", swarm.ports.dataPath),
+    // A restored swarm has the port of its backup, which may be that of another cluster.
+    ...((await restoresLostSwarm(wanted, existingCluster)) ? [] : compare("swarm.dataPathPort", swarm.ports.dataPath)),
     ...compare("swarm.addressPools", (await known(swarm.addressPools))?.join(", ")),
     ...compare("swarm.addressPoolSize", swarm.addressPoolSize),
     ...compare(
@@ -71,6 +73,15 @@ export async function refuseFixedSettings(wanted: Wanted, existingCluster: Exist
   ]);
 
   await refuseControlIpChange(wanted, existingCluster);
+}
+
+/** Returns whether this update restores a backup, after the droplets of all managers were deleted. */
+async function restoresLostSwarm({ args, swarm }: Wanted, existingCluster: ExistingCluster): Promise<boolean> {
+  if (!args.backup?.restore) return false;
+
+  const last = await lastSwarm(existingCluster.cluster);
+  const managers = last.managersOf(Math.max(0, ...last.generations));
+  return last.isRecoveryDue(swarm.generation) && managers.every(({ dropletId }) => existingCluster.isGone(dropletId));
 }
 
 /**

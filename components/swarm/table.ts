@@ -44,7 +44,7 @@ export const SWARM = {
   backup: keys({
     ...BUCKET,
     recipient: required(string, "see docs/backups.md"),
-    schedule: string,
+    ...all(string, "schedule", "startEmpty"),
     restore: keys({
       identity: required(string, "set the secret key that belongs to `recipient`"),
       object: string,

@@ -6,12 +6,14 @@
 #     ip:port; the name "-" means the control endpoint), RESTORE (the input of restore-backup.py, as JSON; secret; empty if
 #     the swarm does not begin with a backup), REPORT (the input of report-swarm.py, as JSON), IS_FORMER_MEMBER and CLUSTER
 #     (see shared/other-swarm.sh; CLUSTER is empty unless this Pulumi stack has had a swarm).
+#     With `backup`, but without RESTORE, also BACKUPS (the input of check_empty_swarm.py, as JSON; secret).
 # Out: the output of report-swarm.py.
 . shared/host.sh
 . shared/host-firewall.sh
 . shared/pool-overlap.sh
 . shared/packages.sh
 . shared/recovery.sh
+. shared/units.sh
 
 # This file exists while `docker swarm init` runs, so that the next run can detect an interrupted initialisation.
 INITIALISING=${INITIALISING:-/var/lib/digitalocean-swarm/initialising}
@@ -21,7 +23,7 @@ main() {
   wait_for_host "$BOOT_SECONDS"
   warn_of_host_firewall
   [[ ! -e $INITIALISING ]] || leave_partly_initialised_swarm
-  ((GENERATION == 0)) || refuse_foreign_host
+  ((GENERATION == 0)) || is_restoring || refuse_foreign_host
   ((GENERATION == 0)) || leave_lost_swarm
   if has_stopped_swarm; then become_only_manager; else find_or_init; fi
   record_membership "$GENERATION"
@@ -54,12 +56,11 @@ find_or_init() {
       refuse_overlapping_pools "$POOLS"
       if [[ $RESTORE ]]; then
         require_age
-      elif ((GENERATION == 0)); then
-        init
-        say "initialised the swarm"
+        # A former manager still has the timer, which would repeat the jobs that have run since the backup. join.sh installs
+        # the timer again.
+        stop_timer minute
       else
-        init
-        say "warning: initialised a new swarm, which has no service, secret, config or network of an earlier swarm. The volumes on the nodes are kept. Run 'pulumi up' in other projects that have stacks on this cluster, and recreate what you deployed by hand; see docs/recovery.md"
+        init_empty_swarm
       fi
       ;;
     active) say "already in a swarm" ;;
@@ -72,6 +73,19 @@ find_or_init() {
   # Wait for a leader, because the swarm's ID cannot be read without one. Right after a restart, no leader is elected yet.
   wait_until "$WAIT_SECONDS" "the swarm to have a leader" has_leader || become_only_manager
 }
+
+init_empty_swarm() {
+  [[ ! ${BACKUPS-} ]] || python3 -ES check_empty_swarm.py "$NODE" <<<"$BACKUPS"
+  init
+  if ((GENERATION == 0)); then
+    say "initialised the swarm"
+  else
+    say "warning: initialised a new swarm, which has no service, secret, config or network of an earlier swarm. The volumes on the nodes are kept. Run 'pulumi up' in other projects that have stacks on this cluster, and recreate what you deployed by hand; see docs/recovery.md"
+  fi
+}
+
+# Succeeds if restore-backup.py was interrupted on this host. The backup's swarm may have another ID than CLUSTER.
+is_restoring() { [[ $RESTORE && -e $(swarm_folder)/digitalocean-swarm-restoring ]]; }
 
 # Makes this host leave a swarm whose initialisation was interrupted, for example by a power failure: the engine may be
 # unable to update such a swarm. No other host can have joined, because the join tokens were never reported.

@@ -11,6 +11,7 @@
 #     PATHS lists the host paths in which services store data, one per line.
 # Out: the lines of report_data, the address that the engine advertises, and then the node's ID.
 . shared/host.sh
+. shared/guard-ports.sh
 . shared/host-firewall.sh
 . shared/other-swarm.sh
 . shared/own-address.sh
@@ -29,6 +30,7 @@ main() {
   wait_for_host "$BOOT_SECONDS"
   refuse_other_swarm
   [[ ! $IS_FIRST ]] || refuse_address_in_use
+  correct_guard_ports "${LISTEN##*:}" "$DATA_PATH_PORT"
   # A global service starts as soon as the node has joined.
   [[ ! ${STORE_PORT-} ]] || install_store "$ROLE" "${ADVERTISE%:*}" "$STORE_PORT"
   if [[ ${TUNNEL_ADDRESS-} ]]; then

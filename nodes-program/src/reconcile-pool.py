@@ -22,14 +22,15 @@ from model.quorum import REMOVE_VOTER
 from shared.addresses import require_own_addresses
 from shared.earlier_runs import replace_earlier_runs
 from shared.engine import Json
+from shared.fixed_ports import refuse_other_ports
 from shared.leftovers import remove_dead, remove_nameless
 from shared.listing import reachability
 from shared.newcomers import look_at_newcomers
 from shared.pool import Pool, Wanted
-from shared.progress import WAIT_SECONDS, fail, retry, run_step, say, wait_until
+from shared.progress import WAIT_SECONDS, fail, run_step, say, wait_until
 from shared.removal import demote
 from shared.settings import apply_settings
-from shared.swarm import is_manager, list_nodes, membership_lock, require_manager_of
+from shared.swarm import is_manager, membership_lock, require_manager_of
 
 
 def main(
@@ -80,25 +81,6 @@ def main(
         warn_of_removed_voters(node)
     members = [*pool.seen.values(), *pool.others]
     print(json.dumps({"roles": {member["ID"]: member["Spec"]["Role"] for member in members}}))
-
-
-def refuse_other_ports(who: str, swarm: Json, listen_port: int, data_path_port: int) -> None:
-    """Fails if the swarm uses other ports than the program asks for: a running swarm keeps its ports, while
-    the firewall and new members would use the program's."""
-    managers = [one["ManagerStatus"]["Addr"] for one in retry(who, list_nodes) if one.get("ManagerStatus")]
-    listen = [int(address.rpartition(":")[2]) for address in managers if address]
-    data_path = [swarm.get("DataPathPort") or 4789] if data_path_port else []
-    for option, wanted, present in (
-        ("listenPort", listen_port, listen),
-        ("dataPathPort", data_path_port, data_path),
-    ):
-        for port in present:
-            if port != wanted:
-                fail(
-                    who,
-                    f"swarm.{option} is {wanted}, but the swarm uses {port}, and an existing swarm cannot"
-                    f" change that port. Set swarm.{option} to {port}, then run 'pulumi up' again",
-                )
 
 
 def demote_promoted(pool: Pool) -> None:

@@ -1,7 +1,8 @@
 """For bootstrap.sh: reports the swarm, and notes in its labels the rotations and settings that it began with.
 Labels from an earlier run or an earlier generation stay as they are.
 
-In: host: this host's name. advertise: ip:port. The others: what is asked for now (rotate.py, rollout.py).
+In: host: this host's name. advertise: ip:port. The others: what is asked for now (rotate.py, rollout.py,
+    fixed_ports.py).
 Out: JSON, with the join tokens, which are secret.
 """
 
@@ -9,6 +10,7 @@ import json
 from typing import Optional
 
 from shared.engine import Json
+from shared.fixed_ports import refuse_other_ports
 from shared.progress import retry, run_step
 from shared.rotation import ROOT_CA, TOKENS, UNLOCK_KEY, recorded, with_labels
 from shared.settings import update_swarm
@@ -20,6 +22,7 @@ def main(
     node: str,
     host: str,
     advertise: str,
+    data_path_port: int,
     worker_rotation: int,
     manager_rotation: int,
     ca_rotation: int,
@@ -46,6 +49,8 @@ def main(
         return {**swarm, "Spec": spec}
 
     swarm = retry(node, keep)
+    # No node may join before the ports are right, because a join runs only once, and sets its host up for them.
+    refuse_other_ports(node, swarm, int(advertise.rpartition(":")[2]), data_path_port)
     report = {
         "clusterId": swarm["ID"],
         "hostname": host,

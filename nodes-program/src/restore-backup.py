@@ -12,7 +12,10 @@ import shutil
 import struct
 import subprocess
 import tempfile
+import time
+from pathlib import Path
 
+from jobs.restore import skip_uncertain_runs
 from model.labels import TUNNEL_LABEL
 from shared.engine import EngineError, Json, ask, look_at_engine
 from shared.progress import WAIT_SECONDS, fail, run_step, say, wait_until
@@ -20,9 +23,10 @@ from shared.removal import remove
 from shared.settings import label_swarm
 from shared.storage import Storage
 from shared.swarm_backups import get_backup, newest_backup
+from shared.swarm_copy import is_locked
 from shared.swarm import change_node, labels_of, list_nodes, look_at_swarm, why_no_manager
 
-# This file is in the restored state until the restore is complete.
+# This file is in the restored state until the restore is complete. bootstrap.sh reads it too.
 UNFINISHED = "digitalocean-swarm-restoring"
 
 
@@ -51,6 +55,8 @@ def main(
         return
     if not wait_until(node, WAIT_SECONDS, "the swarm to have a leader", look_at_swarm):
         fail(node, why_no_manager(node))
+    # This comes first, because the swarm starts a job's run again once that run's node is removed.
+    skip_uncertain_runs(node, time.time())
     remove_labels(node)
     # The new hosts may lack the tunnel of the backup's hosts. record-tunnel.py sets the label again.
     label_swarm(node, {TUNNEL_LABEL: None})
@@ -93,6 +99,14 @@ def put_in_place(node: str, place: Storage, key: str, identity: str, state: str)
                 f"the backup {key} could not be decrypted: {done.stderr.decode().splitlines()[:1]}."
                 " backup.restore.identity must be the secret key of the recipient for which the backup was"
                 " encrypted. Nothing was changed",
+            )
+        # LEGACY: versions up to 0.13.0 took such backups.
+        if is_locked(Path(aside, "swarm")):
+            fail(
+                node,
+                f"the backup {key} was taken while autolock was on, and Docker cannot restore a locked swarm."
+                " Nothing was changed. Set backup.restore.object to the key of an earlier backup in the"
+                " bucket, then run 'pulumi up' again",
             )
         open(f"{aside}/swarm/{UNFINISHED}", "w", encoding="utf-8").close()
         shutil.rmtree(state, ignore_errors=True)

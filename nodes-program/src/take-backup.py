@@ -11,14 +11,16 @@ import signal
 import subprocess
 import tempfile
 import time
+from pathlib import Path
 from typing import Any
 
 from shared.engine import Json, look_at_engine
 from shared.listing import reachability
 from shared.progress import fail, run_step, say
 from shared.storage import Storage
-from shared.swarm import change_node, labels_of, list_nodes, require_manager_of
-from shared.swarm_backups import put_backup
+from shared.swarm import change_node, is_manager, labels_of, list_nodes, require_manager_of
+from shared.swarm_backups import backup_key, put_backup
+from shared.swarm_copy import is_locked, missing_files
 
 # The unit has its own directory there, which is deleted when the unit ends.
 ASIDE = os.environ.get("ASIDE", "/var/tmp")
@@ -31,7 +33,9 @@ LEAST_FREE = 1 << 30
 
 
 def main(node: str, cluster: str, recipient: str, storage: str) -> None:
-    require_manager_of(node, cluster)
+    swarm = require_manager_of(node, cluster)
+    if swarm["Spec"]["EncryptionConfig"].get("AutoLockManagers"):
+        refuse_locked(node)
     engine = look_at_engine()
     own = engine["Swarm"]["NodeID"]
     managers = [one for one in list_nodes() if one.get("ManagerStatus")]
@@ -41,11 +45,12 @@ def main(node: str, cluster: str, recipient: str, storage: str) -> None:
     require_quorum_without(node, own, managers)
     place = Storage(**json.loads(storage))
     moment = time.gmtime()
-    key = f"{place.prefix}/{time.strftime('%Y%m%dT%H%M%SZ', moment)}.tar.gz.age"
+    key = backup_key(place, moment, swarm["CreatedAt"])
     with tempfile.TemporaryDirectory(dir=ASIDE) as aside:
         if shutil.disk_usage(aside).free < LEAST_FREE:
             fail(node, f"takes no backup: less than 1 GiB is free in {ASIDE}")
         copy_state(node, f"{engine['DockerRootDir']}/swarm", aside)
+        require_restorable(node, Path(aside, "swarm"), f"{engine['DockerRootDir']}/swarm")
         encrypt(node, aside, recipient)
         put_backup(node, place, key, f"{aside}/backup")
     label = {BACKUP_LABEL: time.strftime("%Y-%m-%dT%H:%M:%SZ", moment)}
@@ -54,8 +59,32 @@ def main(node: str, cluster: str, recipient: str, storage: str) -> None:
     say(node, f"put a backup into the bucket {place.bucket}: {key}")
 
 
+def refuse_locked(node: str) -> None:
+    fail(
+        node,
+        "takes no backup: autolock is on, and Docker cannot restore a locked swarm. Run 'docker swarm update"
+        " --autolock=false' on a manager, or remove the setting `backup`",
+    )
+
+
+def require_restorable(node: str, copy: Path, state: str) -> None:
+    """Fails unless Docker could start a swarm from the copy. state: the folder that was copied."""
+    # The key follows a change of autolock with a delay.
+    if is_locked(copy):
+        refuse_locked(node)
+    if missing := missing_files(copy):
+        fail(
+            node,
+            f"takes no backup: a restore needs {', '.join(missing)}, which {state} lacks. Do not restart"
+            " Docker on this manager. If that folder is or has a symbolic link, use a bind mount instead."
+            " Otherwise replace this manager",
+        )
+
+
 def choose(managers: list[Json]) -> str:
     """Returns the ID of the node that takes the backup. All managers choose the same one."""
+    # A restored host takes the place of this node, so the node must not be on its way to become a worker.
+    managers = [one for one in managers if is_manager(one)]
     others = [
         one for one in managers if reachability(one) == "reachable" and not one["ManagerStatus"].get("Leader")
     ]

@@ -204,6 +204,7 @@ const OTHERS = [
   "save-files",
   "save-stack-files",
   "report-swarm",
+  "check_empty_swarm",
   "restore-backup",
   "take-backup",
   "take-snapshots",

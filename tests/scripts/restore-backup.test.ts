@@ -1,8 +1,9 @@
+import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 
 import { input, type Inputs } from "../../components/swarm/commands/script";
-import { backupHost, KEY, KEY_FILE, manager, restoring, take } from "./helpers/backup-host";
-import { BOOTSTRAP, LABELS } from "./helpers/bootstrap-input";
+import { backupHost, KEY, KEY_FILE, LOCKED_KEY, manager, RAFT_LOG, restoring, take } from "./helpers/backup-host";
+import { BOOTSTRAP, LABELS, REPORT } from "./helpers/bootstrap-input";
 import type { FakeHost } from "./helpers/fake-host";
 import type { FakeStorage } from "./helpers/fake-storage";
 
@@ -46,8 +47,9 @@ const steps = (host: FakeHost) =>
 
 test("a host in no swarm restores the newest backup as the only manager, and drops the old node's name", async () => {
   const { host, storage } = await fresh();
-  storage.objects.set("prod/19990101T000000Z.tar.gz.age", Buffer.from("an older one"));
-  storage.objects.set("prod/19990102T000000Z.tar.gz.age", Buffer.from("an older one"));
+  storage.objects.set("prod/20260102T000000Z.tar.gz.age", Buffer.from("one of version 0.13.0"));
+  storage.objects.set("prod/20260103T000000Z-swarm-20260101T000000Z.tar.gz.age", Buffer.from("an older one"));
+  storage.objects.set("prod/20260105T000000Z-swarm-20260104T000000Z.tar.gz.age", Buffer.from("of a swarm in between"));
   const { code, stdout, stderr } = await bootstrap(host, storage);
   expect({ code, stderr }).toEqual({
     code: 0,
@@ -59,7 +61,7 @@ test("a host in no swarm restores the newest backup as the only manager, and dro
   );
   expect([...host.engine.nodes.keys()]).toEqual(["kept-node"]);
   expect(host.labels("kept-node")).toEqual(["by-hand=yes"]);
-  expect(host.read("root/swarm/raft/log")).toBe("the log");
+  expect(host.read(RAFT_LOG)).toBe("the log");
   // The script tells Raft this manager's address, with the certificate of the node that took the backup.
   expect(host.calls().filter(call => /^(key|join) /.test(call))).toEqual([
     "key -----BEGIN PRIVATE KEY----- MIGH -----END PRIVATE KEY----- ",
@@ -135,4 +137,69 @@ test("a swarm that is there stays as it is", async () => {
   expect(await bootstrap(host, storage)).toMatchObject({ code: 0 });
   expect(storage.asked).toEqual([]);
   expect(host.engine.changes).toEqual([]);
+});
+
+test("the backups of a swarm that began empty do not hide those of earlier swarms", async () => {
+  const { host, storage } = await fresh();
+  const [newest = ""] = storage.objects.keys();
+  const second = "prod/20251202T000000Z-swarm-20251101T000000Z.tar.gz.age";
+  const first = "prod/20251002T000000Z.tar.gz.age";
+  for (const key of [first, second])
+    for (const day of ["01T", "02T"]) storage.objects.set(key.replace("02T", day), storage.objects.get(newest) ?? Buffer.of());
+
+  const { code, stderr } = await bootstrap(host, storage);
+  expect([code, stderr.match(/prod\/\S+/g), host.engine.changes]).toEqual([1, [newest, second, first], []]);
+  expect(stderr).toContain("Set backup.restore.object to one of these keys");
+  expect(await bootstrap(host, storage, { BACKUP: first })).toMatchObject({
+    code: 0,
+    stderr: `manager-0: restored the swarm of the backup ${first}\n`,
+  });
+});
+
+test("a locked backup of an earlier version is refused, with advice that works", async () => {
+  const { host, storage } = await fresh();
+  const [earlier = ""] = storage.objects.keys();
+  host.write(`locked/${KEY_FILE}`, LOCKED_KEY);
+  const archive = execFileSync("tar", ["-czC", host.path("locked/root"), "swarm"]);
+  storage.objects.set("prod/29990101T000000Z.tar.gz.age", Buffer.concat([Buffer.from("for age1them\n"), archive]));
+
+  expect((await bootstrap(host, storage)).stderr).toMatch(/taken while autolock was on.* Set backup\.restore\.object/);
+  expect([host.engine.changes, host.read("root/swarm/left-over")]).toEqual([[], "x"]);
+  expect(await bootstrap(host, storage, { BACKUP: earlier })).toMatchObject({ code: 0 });
+});
+
+test("a former manager has no timer for jobs while it restores, and no run of the backup starts again", async () => {
+  const { host, storage } = await fresh();
+  const timer = "units/digitalocean-swarm-minute.timer";
+  host.write(timer, "[Timer]");
+  host.engine.specs.add("shop_invoices-run", { labels: { "digitalocean-swarm.run-of": "shop_invoices" } });
+  let timerAtInit: string | undefined;
+  host.engine.when(/^POST \/swarm\/init/, () => void (timerAtInit = host.read(timer)));
+
+  expect(await bootstrap(host, storage)).toMatchObject({ code: 0 });
+  expect([timerAtInit, ...steps(host).slice(1, 2)]).toEqual(["", "remove shop_invoices-run"]);
+});
+
+test("a wrong port fails the bootstrap, before any node joins with it, and the corrected port passes", async () => {
+  const { host, storage } = await fresh();
+  const withPort = (DATA_PATH_PORT: number) =>
+    host.run("bootstrap", {
+      ...BOOTSTRAP,
+      GENERATION: 1,
+      IS_FORMER_MEMBER: "",
+      RESTORE: input(restoring(storage)),
+      REPORT: input({ ...REPORT, DATA_PATH_PORT }),
+    });
+
+  const { code, stdout, stderr } = await withPort(5789);
+  expect([code, stdout]).toEqual([1, ""]);
+  expect(stderr).toContain("Set swarm.dataPathPort to 4789");
+  expect(await withPort(4789)).toMatchObject({ code: 0, stderr: expect.not.stringContaining("restored") as string });
+});
+
+test("an interrupted restore continues although the backup is of another swarm than the last one", async () => {
+  const { host, storage } = await fresh();
+  const values = { ...BOOTSTRAP, GENERATION: 1, IS_FORMER_MEMBER: "", RESTORE: input(restoring(storage)) } as const;
+  expect(await host.write("grpc-status", "9").run("bootstrap", values)).toMatchObject({ code: 1 });
+  expect(await host.write("grpc-status", "0").run("bootstrap", values)).toMatchObject({ code: 0 });
 });

@@ -1,6 +1,6 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, renameSync, rmSync, symlinkSync } from "node:fs";
 
-import { manager, take } from "./helpers/backup-host";
+import { KEY_FILE, LOCKED_KEY, manager, RAFT_LOG, take } from "./helpers/backup-host";
 import { OUT_OF_SEQUENCE } from "./helpers/engine-objects";
 import type { FakeHost } from "./helpers/fake-host";
 
@@ -15,7 +15,7 @@ test("the state is read, copied while the engine is stopped, encrypted, put into
   expect({ code, stderr }).toEqual({
     code: 0,
     stderr: expect.stringMatching(
-      /^manager-1: put a backup into the bucket the-bucket: prod\/\d{8}T\d{6}Z\.tar\.gz\.age\n$/,
+      /^manager-1: put a backup into the bucket the-bucket: prod\/\d{8}T\d{6}Z-swarm-20260101T000000Z\.tar\.gz\.age\n$/,
     ) as string,
   });
   expect(host.calls().filter(call => call.includes("State"))).toEqual([
@@ -51,6 +51,32 @@ test.each<[string, Parameters<typeof manager>, boolean]>([
   expect(code).toBe(0);
   expect(storage.objects.size).toBe(takes ? 1 : 0);
   expect(/leaves this backup to node \S+\n$/.test(stderr)).toBe(!takes);
+});
+
+test("a manager that is being demoted leaves the backup to another manager", async () => {
+  const { host, storage } = await manager(HEALTHY);
+  host.engine.node("this-node").Spec.Role = "worker";
+  expect((await take(host, storage)).stderr).toMatch(/leaves this backup to node z-node/);
+});
+
+function linkElsewhere(host: FakeHost, folder: string): void {
+  renameSync(host.path(folder), host.path("elsewhere"));
+  symlinkSync(host.path("elsewhere"), host.path(folder));
+}
+
+test.each<[string, (host: FakeHost) => unknown, RegExp]>([
+  ["autolock is on", host => Object.assign(host.engine.swarm.Spec, { EncryptionConfig: { AutoLockManagers: true } }), /autolock is on.*--autolock=false/],
+  ["the key is still locked", host => host.write(KEY_FILE, LOCKED_KEY), /autolock is on/],
+  ["the key is empty", host => host.write(KEY_FILE, ""), /needs certificates\/swarm-node\.key,/],
+  ["the log is gone", host => rmSync(host.path(RAFT_LOG)), /needs raft\//],
+  ["the log's folder is a link", host => linkElsewhere(host, "root/swarm/raft"), /needs raft\/.*bind mount/],
+  ["the swarm's folder is a link", host => linkElsewhere(host, "root/swarm"), /needs certificates\/.*bind mount/],
+])("a backup that could not be restored fails: %s", async (_, arrange, reason) => {
+  const { host, storage } = await manager(HEALTHY);
+  arrange(host);
+  const { code, stderr } = await take(host, storage);
+  expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringMatching(reason) as string });
+  expect([storage.asked, host.labels("this-node"), engineState(host)]).toEqual([[], ["by-hand=yes"], "S"]);
 });
 
 test("none is taken if the others have no quorum without this manager", async () => {

@@ -145,6 +145,7 @@ async function compareAccount(
   const outages = outagesOf(
     nodes,
     nodes.filter(({ role }) => role === "manager"),
+    cluster.hasSwarmBackups,
   );
 
   // Check each droplet's VPC and block volumes.

@@ -17,6 +17,8 @@ const FIX_MANAGERS =
   "More than half of the managers must run, and reach each other: fix the problems reported for the managers";
 const NEW_SWARM =
   "The deployment keeps the volumes and any damaged files. If no manager's state is intact, the deployment forms a new swarm, which lacks any services that you deployed by hand; see docs/recovery.md";
+const RESTORED_SWARM =
+  "The deployment keeps the volumes and any damaged files. If no manager's state is intact, the deployment needs the swarm's backup, so first set `backup.restore.identity` to the backup's private key; see docs/backups.md";
 /** The check must restart nothing, so it cannot use the Recovery Console. */
 const CHECK_BEFORE_RESTART =
   "No manager has reported whether the quorum can spare that manager. So before you restart it, check in DigitalOcean's control panel that the droplets of all other managers are on, and that their graphs show activity. Restart no other manager until `digitalocean-swarm status` advises that";
@@ -92,7 +94,7 @@ export function recoveryAdvice(evidence: Evidence, condition?: string): string {
 
   if (!hosts.some(host => runsAsManager(host) || damageOf(host) === "expiredCertificate")) {
     const steps = condition ? [`${raise}.`, `${REVERT_FIRST}.`] : [`1. ${REVERT_FIRST}.`, `2. ${raise}.`];
-    return [...steps, NEW_SWARM].join("\n    ");
+    return [...steps, evidence.cluster.hasSwarmBackups ? RESTORED_SWARM : NEW_SWARM].join("\n    ");
   }
   if (evidence.cluster.unlockKey)
     return instruct(

@@ -10,7 +10,10 @@ export interface RestoreOptions {
    * `age-keygen` wrote. Secret. The key is stored encrypted in the Pulumi state.
    */
   readonly identity: pulumi.Input<string>;
-  /** The backup's object key in the bucket. @default the newest backup under `prefix` */
+  /**
+   * The backup's object key in the bucket. Required if the newest backup is of a swarm that began empty, and the bucket
+   * still has backups of an earlier swarm. @default the newest backup under `prefix`
+   */
   readonly object?: pulumi.Input<string>;
 }
 
@@ -36,8 +39,8 @@ export interface BucketOptions {
 /**
  * Backups of the swarm's state: its services, networks, secrets and configs, but not the data in volumes. For each backup, one
  * manager copies the state, encrypts it and uploads it to storage with an S3 API. Old backups are not deleted: use the bucket's
- * lifecycle rules for that. The access key needs write permission, and also list and read permission for a restore. On the
- * managers, only root can read that key.
+ * lifecycle rules for that. The access key needs write permission, list permission for a new swarm to find earlier backups,
+ * and list and read permission for a restore. On the managers, only root can read that key.
  * @change applied
  */
 export interface BackupOptions extends BucketOptions {
@@ -55,6 +58,14 @@ export interface BackupOptions extends BucketOptions {
    * @change for new nodes
    */
   readonly restore?: RestoreOptions;
+  /**
+   * Allows an empty swarm although the bucket has backups that were taken up to this time. The time is in UTC, such as
+   * `20270110T093000Z`: use the present time, or the time that the error of `pulumi up` names. A later backup needs a new
+   * value, so you can leave the setting in place. `restore` takes precedence.
+   * @default none
+   * @change for new nodes
+   */
+  readonly startEmpty?: pulumi.Input<string>;
 }
 
 /**

@@ -6,12 +6,17 @@ import type { BackupOptions } from "./args";
 import { isAgePublicKey } from "./recipient";
 import { KEY, mustMatch, resolveStorage, stringReader } from "./storage";
 
+/** A time as the keys of backups have it. */
+const TIME = /^\d{8}T\d{6}Z$/;
+
 /** The validated backup settings, with their defaults filled in. */
 export interface BackupSettings {
   readonly schedule: pulumi.Input<string>;
   readonly recipient: pulumi.Input<string>;
   /** Where backups are stored, as JSON for `storage.py`. Secret. */
   readonly storage: pulumi.Output<string>;
+  /** The time up to which backups do not prevent an empty swarm. Empty if it is not set. */
+  readonly startEmpty: pulumi.Input<string>;
   /** The backup that a new first manager restores, as input for `restore-backup.py`. Secret. */
   readonly restore?: pulumi.Output<Pick<Inputs["restore-backup"], "STORAGE" | "IDENTITY" | "BACKUP">>;
 }
@@ -38,7 +43,12 @@ export function resolveBackup(
   const read = stringReader(reader, "backup");
   const { restore } = backup;
   const { storage, schedule } = resolveStorage(reader, "backup", name, backup);
-  const settings = { storage, schedule, recipient: read("recipient", backup.recipient, checkRecipient) };
+  const recipient = read("recipient", backup.recipient, checkRecipient);
+  const startEmpty =
+    backup.startEmpty === undefined
+      ? ""
+      : read("startEmpty", backup.startEmpty, mustMatch(TIME, "a time in UTC, such as 20270110T093000Z"));
+  const settings = { storage, schedule, recipient, startEmpty };
   if (!restore) return settings;
 
   return {

@@ -77,11 +77,19 @@ export interface Inputs {
     readonly OTHERS: string;
     /** Secret. */
     readonly RESTORE: string;
+    /** Secret. */
+    readonly BACKUPS?: string;
     readonly REPORT: string;
+  };
+  readonly check_empty_swarm: {
+    /** Secret. */
+    readonly STORAGE: string;
+    readonly START_EMPTY: string;
   };
   readonly "report-swarm": {
     readonly HOST: string;
     readonly ADVERTISE: string;
+    readonly DATA_PATH_PORT: number;
     readonly WORKER_ROTATION: number;
     readonly MANAGER_ROTATION: number;
     readonly CA_ROTATION: number;
@@ -281,6 +289,7 @@ export type ScriptName = keyof Inputs;
  */
 const INTERPRETERS: Readonly<Record<ScriptName, "bash" | "python3">> = {
   bootstrap: "bash",
+  check_empty_swarm: "python3",
   "report-swarm": "python3",
   rotate: "python3",
   "unlock-key": "python3",

@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { lastOutput } from "../../last-state/outputs";
 import type { HostFacts, Role, SwarmNode } from "../../nodes/node";
+import type { BackupSettings } from "../backup/resolve";
 import type { Run, SwarmContext } from "../commands/context";
 import { relayWarnings, resultOf } from "../commands/result";
 import { BOUNDS, input, type Inputs } from "../commands/script";
@@ -42,8 +43,8 @@ export interface Initialised {
   readonly firstTokens: pulumi.Output<JoinTokens>;
 }
 
-/** Extra time for a restore: to install the encryption tool `age`, and to download the backup. */
-const RESTORE_SECONDS = 900;
+/** Extra time to list the backups, and for a restore: to install the encryption tool `age`, and to download the backup. */
+const BACKUP_SECONDS = 900;
 
 /**
  * Creates the Command that initialises the swarm on the first manager, or restores it from a backup. Returns facts
@@ -67,7 +68,7 @@ export function initSwarm(context: SwarmContext, change?: SoftwareChange): Initi
       // The time limit allows for up to four waits in the script: for the engine to load its swarm state, for a leader,
       // for a leader again if this host became the only manager, and for the report.
       seconds:
-        settings.timeouts.boot + 4 * BOUNDS.WAIT_SECONDS + 60 + (args.backup?.restore ? RESTORE_SECONDS : 0),
+        settings.timeouts.boot + 4 * BOUNDS.WAIT_SECONDS + 60 + (args.backup ? BACKUP_SECONDS : 0),
     },
     { ignoreChanges: ["*"], additionalSecretOutputs: ["stdout"] },
   );
@@ -127,7 +128,7 @@ function recoveryTarget(context: SwarmContext): Target {
   return { on: { position }, about: chosen.name, host: chosen.facts, others, isFormer, availability };
 }
 
-/** Returns the input of bootstrap.sh. Secret, if the swarm is restored from a backup. */
+/** Returns the input of bootstrap.sh. Secret, if `backup` is set. */
 function bootstrapInput(
   { settings, args, namePrefix }: SwarmContext,
   { host, others, isFormer, availability }: Target,
@@ -135,8 +136,8 @@ function bootstrapInput(
 ): pulumi.Output<string> {
   const lastId = lastOutput("Swarm", namePrefix, "clusterId").then(id => (typeof id === "string" ? id : ""));
   return pulumi
-    .all([host, others, settings.addressPools, args.backup?.restore, report, lastId, isFormer, availability])
-    .apply(([facts, OTHERS, pools, backup, REPORT, CLUSTER, isFormerHost, AVAILABILITY]) => {
+    .all([host, others, settings.addressPools, backupInputs(args.backup), report, lastId, isFormer, availability])
+    .apply(([facts, OTHERS, pools, { restore, check }, REPORT, CLUSTER, isFormerHost, AVAILABILITY]) => {
       const { advertise, listen, dataPath } = engineAddresses(facts, settings);
       const addresses = { ADVERTISE: advertise, LISTEN: listen, DATA_PATH: dataPath };
       return input({
@@ -151,10 +152,19 @@ function bootstrapInput(
         IS_FORMER_MEMBER: isFormerHost ? "true" : "",
         AVAILABILITY,
         OTHERS,
-        RESTORE: backup ? input({ ...addresses, ...backup } satisfies Inputs["restore-backup"]) : "",
+        RESTORE: restore ? input({ ...addresses, ...restore } satisfies Inputs["restore-backup"]) : "",
+        ...(check ? { BACKUPS: input(check satisfies Inputs["check_empty_swarm"]) } : {}),
         REPORT,
       } satisfies Inputs["bootstrap"]);
     });
+}
+
+/** Returns the values with which a new swarm restores a backup, or else checks that it may start empty. Secret. */
+function backupInputs(backup?: BackupSettings) {
+  return pulumi.output({
+    restore: backup?.restore,
+    check: backup && !backup.restore ? { STORAGE: backup.storage, START_EMPTY: backup.startEmpty } : undefined,
+  });
 }
 
 /** Returns the input of report-swarm.py, which records in the swarm the rotations and the software that it begins with. */
@@ -169,6 +179,7 @@ function reportInput(
       input({
         HOST: facts.hostname,
         ADVERTISE: engineAddresses(facts, settings).advertise,
+        DATA_PATH_PORT: settings.ports.dataPath,
         WORKER_ROTATION: settings.workerTokenRotation,
         MANAGER_ROTATION: settings.managerTokenRotation,
         CA_ROTATION: settings.caRotation,

@@ -15,7 +15,7 @@ from backups.results import Results
 from backups.settings import Settings, load_settings
 from checks.violation import Rule, Violation
 from client.parse import iso_time, parse_time
-from client.timers import has_volume_backups, is_overdue
+from client.timers import has_volume_backups, is_overdue, timer_of
 from model.backups import OFF, Target, backup_targets
 from model.swarm import Swarm
 from model.volume_templates import is_template
@@ -33,7 +33,16 @@ END_OF_SHRINKAGE = "Otherwise run `digitalocean-swarm volumes backup`, which end
 
 
 def overdue_backups(swarm: Swarm) -> Iterator[Violation]:
-    """Reports swarm backups and snapshots whose last success, according to the node labels, is too old."""
+    """Reports swarm backups and snapshots whose last success, according to the node labels, is too old.
+    Reports at once that autolock makes every backup of the swarm fail."""
+    if swarm.has_autolock and timer_of("backup").exists():
+        yield Violation(
+            Rule.BACKUP,
+            "swarm",
+            "the swarm's state is not backed up, because Docker cannot restore a swarm that has autolock",
+            "Run `docker swarm update --autolock=false` on a manager, or remove the setting `backup`",
+        )
+
     for kind, missed in MISSED.items():
         # Each label has the ISO time of the node's last success.
         times = (node.labels.get(f"digitalocean-swarm.{kind}", "") for node in swarm.nodes)

@@ -29,6 +29,7 @@ def parse_swarm(
         consents=parse_consents(labels),
         half_replaced=half_replaced_data(labels),
         data_path_port=settings.get("DataPathPort") or Swarm.data_path_port,
+        has_autolock=settings["Spec"].get("EncryptionConfig", {}).get("AutoLockManagers", False),
         has_tunnel=TUNNEL_LABEL in labels,
         task_history=settings["Spec"]
         .get("Orchestration", {})

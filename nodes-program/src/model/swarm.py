@@ -154,6 +154,7 @@ class Swarm:
     # The ports that the nodes themselves use, each with its purpose: `{"22/tcp": "SSH"}`.
     reserved_ports: Mapping[str, str] = field(default_factory=dict)
     data_path_port: int = 4789
+    has_autolock: bool = False
     # Whether the nodes have the tunnel for encrypted networks.
     has_tunnel: bool = False
     # Whether the nodes are the droplets of a SwarmCluster. This is inspected only for the planner.

@@ -39,8 +39,9 @@ export const TOPICS = {
   dockerApi: ["components/swarm/docker-api/**", `${NODES}/docker-api.sh`, "commands/verbs/context.ts"],
   swarmBackups: [
     "components/swarm/backup/**",
-    `${NODES}/{backup.sh,take-backup.py,restore-backup.py}`,
-    `${NODES}/shared/{removal,storage,swarm_backups}.py`,
+    `${NODES}/{backup.sh,take-backup.py,restore-backup.py,check_empty_swarm.py,jobs/restore.py}`,
+    `${NODES}/shared/{removal,storage,swarm_backups,swarm_copy,fixed_ports}.py`,
+    `${NODES}/shared/guard-ports.sh`,
   ],
   volumeBackups: [
     "components/swarm/backup/**",

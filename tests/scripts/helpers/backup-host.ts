@@ -32,6 +32,9 @@ printf 'HTTP/2 200 \\r\\n\\r\\ngrpc-status: %s\\r\\n' "$(cat "$FAKE/grpc-status"
 export const KEY_FILE = "root/swarm/certificates/swarm-node.key";
 export const KEY =
   "-----BEGIN PRIVATE KEY-----\nkek-version: 0\nraft-dek: x==\n\nMIGH\n-----END PRIVATE KEY-----\n";
+/** The same key with autolock. */
+export const LOCKED_KEY = KEY.replace("kek-version", "Proc-Type: 4,ENCRYPTED\nkek-version");
+export const RAFT_LOG = "root/swarm/raft/wal-v3-encrypted/0-0.wal";
 
 const storages: FakeStorage[] = [];
 const engines: { kill: () => void }[] = [];
@@ -66,7 +69,9 @@ export async function manager(
   host.write("bin/systemctl", '#!/bin/bash\ncat "$FAKE/engine-pid"\n');
   host
     .write(KEY_FILE, KEY)
-    .write("root/swarm/raft/log", "the log")
+    .write("root/swarm/certificates/swarm-node.crt", "the node's certificate")
+    .write("root/swarm/certificates/swarm-root-ca.crt", "the root certificate")
+    .write(RAFT_LOG, "the log")
     .write("root/swarm/docker-state.json", "{}");
   host
     .write("root/swarm/state.json", "[]")

@@ -4,6 +4,7 @@ import { input, type Inputs } from "../../../components/swarm/commands/script";
 export const REPORT: Inputs["report-swarm"] = {
   HOST: "manager-0-a",
   ADVERTISE: "10.110.0.10:2377",
+  DATA_PATH_PORT: 4789,
   WORKER_ROTATION: 3,
   MANAGER_ROTATION: 0,
   CA_ROTATION: 2,

@@ -150,6 +150,7 @@ const EDITS: Record<string, Edit> = {
       region: ["ams3"],
       prefix: ["other"],
       schedule: ["hourly"],
+      startEmpty: ["20270110T093000Z"],
       "restore.identity": [IDENTITY],
       "restore.object": ["other/backup", { "backup.restore.identity": IDENTITY }],
     },

@@ -1,9 +1,12 @@
 import { readCompose } from "../../../components/applications/stack/compose/compose";
 import { mountsOf } from "../../../components/applications/stack/mounts";
 import { ONE_NODE, sharedCluster } from "../helpers/cluster";
+import { BACKUP, IDENTITY, VOLUME_BACKUPS } from "../helpers/invalid-arguments/backup-cases";
 import { after, dropletsOf, guarded } from "../helpers/next-up";
 
 const RAISED = { swarm: { generation: 1 } };
+const OTHER_PORT = { swarm: { generation: 1, dataPathPort: 5789 } };
+const RESTORE = { backup: { ...BACKUP, restore: { identity: IDENTITY } } };
 
 test.each([
   ["deleted", {}, /was deleted. No manager is left/],
@@ -12,7 +15,12 @@ test.each([
     {},
     /^(?![^]*generation[^]*`provider`)[^]*`provider`.*`registerInvokeTransform`[^]*raise swarm\.generation/,
   ],
+  ["deleted", { backup: BACKUP }, /set `backup\.restore\.identity`.*raise swarm\.generation/],
+  ["deleted", { volumeBackups: VOLUME_BACKUPS }, /To form a new swarm/],
   ["deleted", RAISED, /^$/],
+  ["deleted", { ...OTHER_PORT, ...RESTORE }, /^$/],
+  ["deleted", OTHER_PORT, /the running cluster has 4789/],
+  ["active", { ...OTHER_PORT, ...RESTORE }, /the running cluster has 4789/],
   ["off", {}, /is powered off.* power-on 7010/],
   ["off", {}, /^(?![^]*account)/],
   ["off", RAISED, /is powered off/],

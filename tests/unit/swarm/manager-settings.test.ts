@@ -1,7 +1,7 @@
 import { output, secret } from "@pulumi/pulumi";
 
 import { makeCluster, ONE_NODE, sharedCluster } from "../helpers/cluster";
-import { BACKUP, IDENTITY, RECIPIENT } from "../helpers/invalid-arguments/backup-cases";
+import { BACKUP, IDENTITY, RECIPIENT, VOLUME_BACKUPS } from "../helpers/invalid-arguments/backup-cases";
 import { CLUSTER_ID, isSecret, type Recording, valueOf } from "../helpers/mocks";
 import { sentTo, valuesOf } from "../helpers/script-input";
 
@@ -151,13 +151,27 @@ describe("backups", () => {
     }
   });
 
+  test("without a restore, the bootstrap gets the bucket and the consent to an empty swarm, as a secret", async () => {
+    const world = await makeCluster({ ...ONE_NODE, backup: { ...BACKUP, startEmpty: "20270110T093000Z" } });
+    const { RESTORE, BACKUPS = "{}" } = sentTo(world, "demo-bootstrap");
+    expect([RESTORE, valuesOf(BACKUPS)]).toEqual([
+      "",
+      { STORAGE: expect.stringContaining("our-backups") as string, START_EMPTY: "20270110T093000Z" },
+    ]);
+    expect(world.get("demo-bootstrap").secrets).toContain("stdin");
+  });
+
+  test("`volumeBackups` alone does not make the bootstrap look for backups", async () => {
+    const world = await makeCluster({ ...ONE_NODE, volumeBackups: VOLUME_BACKUPS });
+    expect(sentTo(world, "demo-bootstrap").BACKUPS).toBeUndefined();
+    expect(world.get("demo-bootstrap").secrets).not.toContain("stdin");
+  });
+
   test("the bootstrap restores a backup if that is requested, and keeps its key secret", async () => {
-    const plain = await makeCluster({ ...ONE_NODE, backup: BACKUP });
-    expect(sentTo(plain, "demo-bootstrap").RESTORE).toBe("");
-    expect(plain.get("demo-bootstrap").secrets).not.toContain("stdin");
     const backup = { ...BACKUP, restore: { identity: IDENTITY, object: "prod/1.tar.gz.age" } };
     const world = await makeCluster({ ...ONE_NODE, backup });
     expect(world.get("demo-bootstrap").secrets).toContain("stdin");
+    expect(sentTo(world, "demo-bootstrap").BACKUPS).toBeUndefined();
     expect(valuesOf(sentTo(world, "demo-bootstrap").RESTORE ?? "{}")).toMatchObject({
       IDENTITY,
       BACKUP: "prod/1.tar.gz.age",

@@ -8,6 +8,7 @@ import { ageKey, Storage } from "../../fixtures/storage";
 import type { Scenario } from "../../runner/scenario";
 import type { OutputNode, World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
+import { SWARM_RESTORES } from "./swarm-restores";
 
 const LABEL = "digitalocean-swarm.backup";
 const UNIT = "digitalocean-swarm-backup.service";
@@ -30,6 +31,7 @@ export const BACKUPS: readonly Scenario[] = [
       }
     },
   },
+  SWARM_RESTORES,
 ];
 
 async function restored(world: World, storage: Storage, base: object): Promise<void> {
@@ -108,8 +110,8 @@ async function notes(world: World): Promise<string[]> {
 async function noted(world: World, storage: Storage): Promise<void> {
   await world.eventually(30, "the backup to be noted", async () => {
     const newest = (await storage.backups()).at(-1);
-    const names = (await notes(world)).map(time => `${time.replace(/[-:]/g, "")}.tar.gz.age`);
-    assert.ok(newest !== undefined && names.includes(newest), `${newest} is not among ${names.join(", ")}`);
+    const times = (await notes(world)).map(time => time.replace(/[-:]/g, ""));
+    assert.ok(times.some(time => newest?.startsWith(time)), `${newest} was not taken at ${times.join(", ")}`);
   });
 }
 

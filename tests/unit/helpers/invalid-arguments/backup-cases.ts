@@ -84,6 +84,7 @@ export const BACKUP_CASES: Record<string, Case[]> = {
       "is empty, or contains spaces: copy the key again from your storage provider",
     ),
     one("a schedule of two lines", "schedule", "daily\nExecStart=x", /is not a schedule/),
+    one("a consent without a time", "startEmpty", "true", /is not a time in UTC, such as \d{8}T/),
     one("a misspelt recipient", "recipient", RECIPIENT.replace(/.$/, "q"), /is not an age public key/),
     one("a recipient that is a word", "recipient", "age1", /is not an age public key/),
     one("the secret key for the public one", "recipient", IDENTITY, /^is the secret key: use the public key/),
