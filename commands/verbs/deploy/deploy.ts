@@ -89,7 +89,10 @@ async function refuseChanges(source: Source, { commit, description }: LiveCommit
   const narrator = new Narrator(new Screen(), true);
   const repairs = new Repairs();
   const status = await runPulumi(source, narrator, { args: ["preview"], env: new RunRecord().env, onEvent: repairs.onEvent });
-  if (repairs.areRequested(".", commit)) return undefined;
+  if (repairs.areRequested(".", commit)) {
+    report("This checkout is outdated, but the deployment goes on, because it is a repair or a restore.");
+    return undefined;
+  }
   if (!narrator.hasChanges && (status === 0 || !narrator.hasBegun)) return status;
 
   throw new CommandFailed(

@@ -62,6 +62,6 @@ function isOnlyOutdated(folder: string, liveCommit: string, setting: string): bo
 
   // Without a commit, Git compares the base with the working tree.
   const isEditedIn = (...commit: string[]) =>
-    Boolean(git(folder, "diff", "--name-only", "--no-relative", `-G${setting}`, base, ...commit, "--"));
+    Boolean(git(folder, "diff", "--name-only", `-G${setting}`, base, ...commit, "--", "."));
   return isEditedIn(liveCommit) && !isEditedIn();
 }
