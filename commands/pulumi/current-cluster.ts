@@ -54,7 +54,9 @@ export function clusterOf({ outputs, state }: Stack): Cluster {
     withCurrentNodes(readCluster(hasOutputs ? outputs : { componentOutputs }), state),
     state,
   );
-  return state.some(resource => schedulesBackups(resource, cluster)) ? { ...cluster, hasSwarmBackups: true } : cluster;
+  return state.some(resource => schedulesBackups(resource, cluster))
+    ? { ...cluster, hasSwarmBackups: true }
+    : cluster;
 }
 
 /** Returns whether a resource is a Command that has turned on the backups of a cluster's swarm. */

@@ -14,10 +14,18 @@ export interface NodeInAccount {
  * @param managers - All managers of the swarm.
  * @param hasBackups - Whether the setting `backup` saves the swarm's state.
  */
-export function outagesOf(nodes: readonly NodeInAccount[], managers: readonly NodeInAccount[], hasBackups = false): Problem[] {
+export function outagesOf(
+  nodes: readonly NodeInAccount[],
+  managers: readonly NodeInAccount[],
+  hasBackups = false,
+): Problem[] {
   return nodes.flatMap(({ name, droplet }) => {
     if (!droplet)
-      return { about: name, what: `the droplet of ${name} was deleted`, todo: adviceAfterDeletion(managers, hasBackups) };
+      return {
+        about: name,
+        what: `the droplet of ${name} was deleted`,
+        todo: adviceAfterDeletion(managers, hasBackups),
+      };
     if (droplet.status !== "off") return [];
 
     return {
@@ -33,7 +41,8 @@ function adviceAfterDeletion(managers: readonly NodeInAccount[], hasBackups: boo
   const remainingManagers = managers.filter(({ droplet }) => droplet).length;
   if (2 * remainingManagers > managers.length) return "Run `pulumi up --refresh` to create a new droplet";
   const recover = "raise swarm.generation by one, and run `pulumi up --refresh`";
-  if (remainingManagers > 0) return `Too few managers are left for a quorum. To recover, ${recover}; see docs/recovery.md`;
+  if (remainingManagers > 0)
+    return `Too few managers are left for a quorum. To recover, ${recover}; see docs/recovery.md`;
 
   const purpose = hasBackups
     ? "To restore the swarm from its backup, set `backup.restore.identity` to the backup's private key"

@@ -60,7 +60,9 @@ export async function refuseFixedSettings(wanted: Wanted, existingCluster: Exist
     ...compare("swarm.dataPath", swarm.dataPath ?? last.settings["swarm.advertise"]?.[0]),
     ...compare("swarm.listenPort", swarm.ports.listen),
     // A restored swarm has the port of its backup, which may be that of another cluster.
-    ...((await restoresLostSwarm(wanted, existingCluster)) ? [] : compare("swarm.dataPathPort", swarm.ports.dataPath)),
+    ...((await restoresLostSwarm(wanted, existingCluster))
+      ? []
+      : compare("swarm.dataPathPort", swarm.ports.dataPath)),
     ...compare("swarm.addressPools", (await known(swarm.addressPools))?.join(", ")),
     ...compare("swarm.addressPoolSize", swarm.addressPoolSize),
     ...compare(
@@ -76,12 +78,18 @@ export async function refuseFixedSettings(wanted: Wanted, existingCluster: Exist
 }
 
 /** Returns whether this update restores a backup, after the droplets of all managers were deleted. */
-async function restoresLostSwarm({ args, swarm }: Wanted, existingCluster: ExistingCluster): Promise<boolean> {
+async function restoresLostSwarm(
+  { args, swarm }: Wanted,
+  existingCluster: ExistingCluster,
+): Promise<boolean> {
   if (!args.backup?.restore) return false;
 
   const last = await lastSwarm(existingCluster.cluster);
   const managers = last.managersOf(Math.max(0, ...last.generations));
-  return last.isRecoveryDue(swarm.generation) && managers.every(({ dropletId }) => existingCluster.isGone(dropletId));
+  return (
+    last.isRecoveryDue(swarm.generation) &&
+    managers.every(({ dropletId }) => existingCluster.isGone(dropletId))
+  );
 }
 
 /**

@@ -44,7 +44,9 @@ export function checkManagers(
 
   // While a manager is being replaced, only its newest droplet, which is listed first, counts for the quorum.
   const voters = managers.filter((node, i) => managers.findIndex(({ name }) => name === node.name) === i);
-  const lines = outagesOf(requiredManagers, voters, args.backup !== undefined).map(({ what, todo }) => `${what}. ${todo}`);
+  const lines = outagesOf(requiredManagers, voters, args.backup !== undefined).map(
+    ({ what, todo }) => `${what}. ${todo}`,
+  );
   if (lines.length > 0 && !managers.some(({ droplet }) => droplet && droplet.status !== "off")) {
     const heading = `no manager of the swarm is running, so nothing was changed${accountAdvice(existingCluster)}`;
     throw new UserError([heading, ...lines].join("\n  - "));

@@ -38,7 +38,7 @@ def main(node: str, storage: str, start_empty: str) -> None:
             node,
             f"no empty swarm was created, because the bucket {place.bucket} has a backup of an earlier swarm:"
             f" {newest.key}. {outdated}Do one of these, then run 'pulumi up' again:\n"
-            "  - To restore that backup, set backup.restore.identity to its private key; see docs/backups.md.\n"
+            "  - To restore that backup, set backup.restore.identity to its private key.\n"
             f"  - To start without that backup, set backup.startEmpty to {newest.taken}.",
         )
     say(

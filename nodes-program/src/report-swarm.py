@@ -49,7 +49,7 @@ def main(
         return {**swarm, "Spec": spec}
 
     swarm = retry(node, keep)
-    # No node may join before the ports are right, because a join runs only once, and sets its host up for them.
+    # No node may join before the ports are right, because a join sets its host up for them only once.
     refuse_other_ports(node, swarm, int(advertise.rpartition(":")[2]), data_path_port)
     report = {
         "clusterId": swarm["ID"],

@@ -10,7 +10,11 @@ async function withObjects(...keys: string[]) {
   const { host, storage } = await backupHost();
   for (const key of keys) storage.objects.set(key, Buffer.from("x"));
   const bootstrap = (START_EMPTY = "", GENERATION = 1) =>
-    host.run("bootstrap", { ...BOOTSTRAP, GENERATION, BACKUPS: input({ STORAGE: storage.words, START_EMPTY }) });
+    host.run("bootstrap", {
+      ...BOOTSTRAP,
+      GENERATION,
+      BACKUPS: input({ STORAGE: storage.words, START_EMPTY }),
+    });
   return { host, storage, bootstrap };
 }
 
@@ -22,7 +26,9 @@ test.each([
   const { host, bootstrap } = await withObjects("prod/20260201T000000Z.tar.gz.age", key);
   const { code, stderr } = await bootstrap("", generation);
   expect([code, host.engine.changes, host.engine.state]).toEqual([1, [], "inactive"]);
-  expect(stderr).toMatch(new RegExp(`${key}.*\n.*backup.restore.identity.*\n.*backup.startEmpty to ${TAKEN}`));
+  expect(stderr).toMatch(
+    new RegExp(`${key}.*\n.*backup.restore.identity.*\n.*backup.startEmpty to ${TAKEN}`),
+  );
 
   expect(await bootstrap(TAKEN, generation)).toMatchObject({
     code: 0,
@@ -41,7 +47,11 @@ test.each([
 });
 
 test("other objects, and the backups of other prefixes, need no consent", async () => {
-  const { bootstrap } = await withObjects("prod/owner.json", `prod/eu/${TAKEN}.tar.gz.age`, `prod2/${TAKEN}.tar.gz.age`);
+  const { bootstrap } = await withObjects(
+    "prod/owner.json",
+    `prod/eu/${TAKEN}.tar.gz.age`,
+    `prod2/${TAKEN}.tar.gz.age`,
+  );
   expect(await bootstrap("", 0)).toMatchObject({ code: 0, stderr: "web-0: initialised the swarm\n" });
 });
 

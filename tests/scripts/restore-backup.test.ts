@@ -2,7 +2,16 @@ import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 
 import { input, type Inputs } from "../../components/swarm/commands/script";
-import { backupHost, KEY, KEY_FILE, LOCKED_KEY, manager, RAFT_LOG, restoring, take } from "./helpers/backup-host";
+import {
+  backupHost,
+  KEY,
+  KEY_FILE,
+  LOCKED_KEY,
+  manager,
+  RAFT_LOG,
+  restoring,
+  take,
+} from "./helpers/backup-host";
 import { BOOTSTRAP, LABELS, REPORT } from "./helpers/bootstrap-input";
 import type { FakeHost } from "./helpers/fake-host";
 import type { FakeStorage } from "./helpers/fake-storage";
@@ -49,7 +58,10 @@ test("a host in no swarm restores the newest backup as the only manager, and dro
   const { host, storage } = await fresh();
   storage.objects.set("prod/20260102T000000Z.tar.gz.age", Buffer.from("one of version 0.13.0"));
   storage.objects.set("prod/20260103T000000Z-swarm-20260101T000000Z.tar.gz.age", Buffer.from("an older one"));
-  storage.objects.set("prod/20260105T000000Z-swarm-20260104T000000Z.tar.gz.age", Buffer.from("of a swarm in between"));
+  storage.objects.set(
+    "prod/20260105T000000Z-swarm-20260104T000000Z.tar.gz.age",
+    Buffer.from("of a swarm in between"),
+  );
   const { code, stdout, stderr } = await bootstrap(host, storage);
   expect({ code, stderr }).toEqual({
     code: 0,
@@ -145,7 +157,8 @@ test("the backups of a swarm that began empty do not hide those of earlier swarm
   const second = "prod/20251202T000000Z-swarm-20251101T000000Z.tar.gz.age";
   const first = "prod/20251002T000000Z.tar.gz.age";
   for (const key of [first, second])
-    for (const day of ["01T", "02T"]) storage.objects.set(key.replace("02T", day), storage.objects.get(newest) ?? Buffer.of());
+    for (const day of ["01T", "02T"])
+      storage.objects.set(key.replace("02T", day), storage.objects.get(newest) ?? Buffer.of());
 
   const { code, stderr } = await bootstrap(host, storage);
   expect([code, stderr.match(/prod\/\S+/g), host.engine.changes]).toEqual([1, [newest, second, first], []]);
@@ -161,9 +174,14 @@ test("a locked backup of an earlier version is refused, with advice that works",
   const [earlier = ""] = storage.objects.keys();
   host.write(`locked/${KEY_FILE}`, LOCKED_KEY);
   const archive = execFileSync("tar", ["-czC", host.path("locked/root"), "swarm"]);
-  storage.objects.set("prod/29990101T000000Z.tar.gz.age", Buffer.concat([Buffer.from("for age1them\n"), archive]));
+  storage.objects.set(
+    "prod/29990101T000000Z.tar.gz.age",
+    Buffer.concat([Buffer.from("for age1them\n"), archive]),
+  );
 
-  expect((await bootstrap(host, storage)).stderr).toMatch(/taken while autolock was on.* Set backup\.restore\.object/);
+  expect((await bootstrap(host, storage)).stderr).toMatch(
+    /taken while autolock was on.* Set backup\.restore\.object/,
+  );
   expect([host.engine.changes, host.read("root/swarm/left-over")]).toEqual([[], "x"]);
   expect(await bootstrap(host, storage, { BACKUP: earlier })).toMatchObject({ code: 0 });
 });
@@ -194,12 +212,20 @@ test("a wrong port fails the bootstrap, before any node joins with it, and the c
   const { code, stdout, stderr } = await withPort(5789);
   expect([code, stdout]).toEqual([1, ""]);
   expect(stderr).toContain("Set swarm.dataPathPort to 4789");
-  expect(await withPort(4789)).toMatchObject({ code: 0, stderr: expect.not.stringContaining("restored") as string });
+  expect(await withPort(4789)).toMatchObject({
+    code: 0,
+    stderr: expect.not.stringContaining("restored") as string,
+  });
 });
 
 test("an interrupted restore continues although the backup is of another swarm than the last one", async () => {
   const { host, storage } = await fresh();
-  const values = { ...BOOTSTRAP, GENERATION: 1, IS_FORMER_MEMBER: "", RESTORE: input(restoring(storage)) } as const;
+  const values = {
+    ...BOOTSTRAP,
+    GENERATION: 1,
+    IS_FORMER_MEMBER: "",
+    RESTORE: input(restoring(storage)),
+  } as const;
   expect(await host.write("grpc-status", "9").run("bootstrap", values)).toMatchObject({ code: 1 });
   expect(await host.write("grpc-status", "0").run("bootstrap", values)).toMatchObject({ code: 0 });
 });

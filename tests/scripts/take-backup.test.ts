@@ -65,12 +65,20 @@ function linkElsewhere(host: FakeHost, folder: string): void {
 }
 
 test.each<[string, (host: FakeHost) => unknown, RegExp]>([
-  ["autolock is on", host => Object.assign(host.engine.swarm.Spec, { EncryptionConfig: { AutoLockManagers: true } }), /autolock is on.*--autolock=false/],
+  [
+    "autolock is on",
+    host => Object.assign(host.engine.swarm.Spec, { EncryptionConfig: { AutoLockManagers: true } }),
+    /autolock is on.*--autolock=false/,
+  ],
   ["the key is still locked", host => host.write(KEY_FILE, LOCKED_KEY), /autolock is on/],
   ["the key is empty", host => host.write(KEY_FILE, ""), /needs certificates\/swarm-node\.key,/],
   ["the log is gone", host => rmSync(host.path(RAFT_LOG)), /needs raft\//],
   ["the log's folder is a link", host => linkElsewhere(host, "root/swarm/raft"), /needs raft\/.*bind mount/],
-  ["the swarm's folder is a link", host => linkElsewhere(host, "root/swarm"), /needs certificates\/.*bind mount/],
+  [
+    "the swarm's folder is a link",
+    host => linkElsewhere(host, "root/swarm"),
+    /needs certificates\/.*bind mount/,
+  ],
 ])("a backup that could not be restored fails: %s", async (_, arrange, reason) => {
   const { host, storage } = await manager(HEALTHY);
   arrange(host);

@@ -85,10 +85,17 @@ async function updateAtOnce(source: Source): Promise<number> {
  * must follow, because it is a repair or a restore.
  * @throws CommandFailed if the preview has other changes, which would undo that commit.
  */
-async function refuseChanges(source: Source, { commit, description }: LiveCommit): Promise<number | undefined> {
+async function refuseChanges(
+  source: Source,
+  { commit, description }: LiveCommit,
+): Promise<number | undefined> {
   const narrator = new Narrator(new Screen(), true);
   const repairs = new Repairs();
-  const status = await runPulumi(source, narrator, { args: ["preview"], env: new RunRecord().env, onEvent: repairs.onEvent });
+  const status = await runPulumi(source, narrator, {
+    args: ["preview"],
+    env: new RunRecord().env,
+    onEvent: repairs.onEvent,
+  });
   if (repairs.areRequested(".", commit)) {
     report("This checkout is outdated, but the deployment goes on, because it is a repair or a restore.");
     return undefined;

@@ -17,7 +17,8 @@ export class Repairs {
   private readonly steps: Step[] = [];
 
   public readonly onEvent = ({ resourcePreEvent }: EngineEvent): void => {
-    if (resourcePreEvent && resourcePreEvent.metadata.op !== "same") this.steps.push(resourcePreEvent.metadata);
+    if (resourcePreEvent && resourcePreEvent.metadata.op !== "same")
+      this.steps.push(resourcePreEvent.metadata);
   };
 
   /** Returns whether the checkout in `folder`, which lacks `liveCommit`, asks for a repair or a restore. */

@@ -67,8 +67,7 @@ export function initSwarm(context: SwarmContext, change?: SoftwareChange): Initi
       stdin: bootstrapInput(context, target, reportInput(settings, host, change)),
       // The time limit allows for up to four waits in the script: for the engine to load its swarm state, for a leader,
       // for a leader again if this host became the only manager, and for the report.
-      seconds:
-        settings.timeouts.boot + 4 * BOUNDS.WAIT_SECONDS + 60 + (args.backup ? BACKUP_SECONDS : 0),
+      seconds: settings.timeouts.boot + 4 * BOUNDS.WAIT_SECONDS + 60 + (args.backup ? BACKUP_SECONDS : 0),
     },
     { ignoreChanges: ["*"], additionalSecretOutputs: ["stdout"] },
   );
@@ -136,7 +135,16 @@ function bootstrapInput(
 ): pulumi.Output<string> {
   const lastId = lastOutput("Swarm", namePrefix, "clusterId").then(id => (typeof id === "string" ? id : ""));
   return pulumi
-    .all([host, others, settings.addressPools, backupInputs(args.backup), report, lastId, isFormer, availability])
+    .all([
+      host,
+      others,
+      settings.addressPools,
+      backupInputs(args.backup),
+      report,
+      lastId,
+      isFormer,
+      availability,
+    ])
     .apply(([facts, OTHERS, pools, { restore, check }, REPORT, CLUSTER, isFormerHost, AVAILABILITY]) => {
       const { advertise, listen, dataPath } = engineAddresses(facts, settings);
       const addresses = { ADVERTISE: advertise, LISTEN: listen, DATA_PATH: dataPath };
@@ -163,7 +171,8 @@ function bootstrapInput(
 function backupInputs(backup?: BackupSettings) {
   return pulumi.output({
     restore: backup?.restore,
-    check: backup && !backup.restore ? { STORAGE: backup.storage, START_EMPTY: backup.startEmpty } : undefined,
+    check:
+      backup && !backup.restore ? { STORAGE: backup.storage, START_EMPTY: backup.startEmpty } : undefined,
   });
 }
 

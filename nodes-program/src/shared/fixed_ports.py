@@ -8,9 +8,7 @@ from shared.swarm import list_nodes
 def refuse_other_ports(who: str, swarm: Json, listen_port: int, data_path_port: int) -> None:
     """Fails if the swarm uses other ports than the program asks for: a running swarm keeps its ports, while
     the firewall and new members would use the program's."""
-    managers = [
-        node["ManagerStatus"]["Addr"] for node in retry(who, list_nodes) if node.get("ManagerStatus")
-    ]
+    managers = [node["ManagerStatus"]["Addr"] for node in retry(who, list_nodes) if node.get("ManagerStatus")]
     listen = [int(address.rpartition(":")[2]) for address in managers if address]
     data_path = [swarm.get("DataPathPort") or 4789] if data_path_port else []
     for option, wanted, present in (

@@ -66,7 +66,9 @@ def list_backups(who: str, storage: Storage, retry_seconds: float) -> list[Backu
 
     pattern = re.compile(rf"{re.escape(storage.prefix)}/({TIME})(?:-swarm-({TIME}))?\.tar\.gz\.age")
     keys = with_retries(storage, list_keys, retry_seconds, on_wait=partial(say, who))
-    return sorted(Backup(match[1], match[2] or "", match[0]) for match in map(pattern.fullmatch, keys) if match)
+    return sorted(
+        Backup(match[1], match[2] or "", match[0]) for match in map(pattern.fullmatch, keys) if match
+    )
 
 
 def newest_of_each_swarm(backups: Sequence[Backup]) -> list[Backup]:
@@ -91,7 +93,9 @@ def newest_backup(who: str, storage: Storage) -> str:
     if not candidates:
         fail(who, f"there is no backup below {storage.prefix}/ in the bucket {storage.bucket}")
     if len(candidates) > 1:
-        earlier = "".join(f"\n  - The last backup of an earlier swarm: {backup.key}" for backup in candidates[1:])
+        earlier = "".join(
+            f"\n  - The last backup of an earlier swarm: {backup.key}" for backup in candidates[1:]
+        )
         fail(
             who,
             "the newest backup is of a swarm that began empty, so it may lack what an earlier swarm had."

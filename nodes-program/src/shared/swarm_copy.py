@@ -5,7 +5,12 @@ from pathlib import Path
 
 KEY = "certificates/swarm-node.key"
 # A running engine does not notice that one of these files is gone.
-REQUIRED = (KEY, "certificates/swarm-node.crt", "certificates/swarm-root-ca.crt", "raft/wal-v3-encrypted/*.wal")
+REQUIRED = (
+    KEY,
+    "certificates/swarm-node.crt",
+    "certificates/swarm-root-ca.crt",
+    "raft/wal-v3-encrypted/*.wal",
+)
 # With autolock, the node's key is encrypted. recovery.sh has the same pattern.
 ENCRYPTED = re.compile(rb"^(-----BEGIN ENCRYPTED|Proc-Type: 4,ENCRYPTED)", re.MULTILINE)
 
@@ -22,7 +27,7 @@ def missing_files(copy: Path) -> list[str]:
 
 
 def is_locked(copy: Path) -> bool:
-    """Returns whether the copy was made with autolock. Docker cannot restore such a copy, even with the unlock
-    key: https://github.com/moby/moby/issues/36852"""
+    """Returns whether the copy was made with autolock. Docker cannot restore such a copy, even with the
+    unlock key: https://github.com/moby/moby/issues/36852"""
     key = copy / KEY
     return key.is_file() and bool(ENCRYPTED.search(key.read_bytes()))

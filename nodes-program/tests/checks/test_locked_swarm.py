@@ -18,4 +18,6 @@ def test_autolock_is_a_problem_only_with_backups(tmp_path, monkeypatch, has_auto
         timers.timer_of("backup").touch()
 
     problems = overdue_backups(replace(Cluster().swarm, has_autolock=has_autolock))
-    assert ["--autolock=false" in problem.fix for problem in problems] == [True] * (has_autolock and has_backups)
+    assert ["--autolock=false" in problem.fix for problem in problems] == [True] * (
+        has_autolock and has_backups
+    )

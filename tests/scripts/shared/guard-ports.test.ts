@@ -13,11 +13,14 @@ function bootedWith(ports: string): FakeHost {
 const join = async (host: FakeHost) => host.run("join", { ...JOIN, MANAGERS: (await listen()).address });
 const guardCalls = (host: FakeHost) => host.calls().filter(call => call.startsWith("guard"));
 
-test.each(["2377 5789", "3377 4789"])("a host that has booted with the ports %s guards the swarm's ports once it joins", async ports => {
-  const host = bootedWith(ports);
-  expect(await join(host)).toMatchObject({ code: 0 });
-  expect([guardCalls(host), host.read(UNIT)]).toEqual([["guard 2377 4789"], unitWith(host, "2377 4789")]);
-});
+test.each(["2377 5789", "3377 4789"])(
+  "a host that has booted with the ports %s guards the swarm's ports once it joins",
+  async ports => {
+    const host = bootedWith(ports);
+    expect(await join(host)).toMatchObject({ code: 0 });
+    expect([guardCalls(host), host.read(UNIT)]).toEqual([["guard 2377 4789"], unitWith(host, "2377 4789")]);
+  },
+);
 
 test("the right rules stay as they are", async () => {
   const host = bootedWith("2377 4789");

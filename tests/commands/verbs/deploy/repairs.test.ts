@@ -14,9 +14,11 @@ function step(op: string, type: string, name: string, before: object = {}, after
   const metadata = { op, urn, type, old: { inputs: before }, new: { inputs: after } };
   return { resourcePreEvent: { metadata } } as unknown as EngineEvent;
 }
-const join = (op: string, triggers: unknown) => step(op, COMMAND, "web-0-join", { triggers: ["7", "0 "] }, { triggers });
+const join = (op: string, triggers: unknown) =>
+  step(op, COMMAND, "web-0-join", { triggers: ["7", "0 "] }, { triggers });
 const droplet = (op: string) => step(op, "digitalocean:index/droplet:Droplet", "web-0");
-const volume = (inputs: object) => step("create", "digitalocean:index/volume:Volume", "web-0-data", {}, inputs);
+const volume = (inputs: object) =>
+  step("create", "digitalocean:index/volume:Volume", "web-0-data", {}, inputs);
 const RECONCILE = [join("replace", ["7", "0 tuesday"])];
 
 let folder: string;
@@ -26,7 +28,12 @@ afterEach(() => rmSync(folder, { recursive: true }));
 test.each<[string, EngineEvent[], { live?: string; own?: string }, boolean]>([
   ["a new `reconcile`", RECONCILE, { own: "reconcile: tuesday" }, true],
   ["a `reconcile` from outside Git", RECONCILE, {}, true],
-  ["a `reconcile` after a colleague's", RECONCILE, { live: "reconcile: monday", own: "reconcile: tuesday" }, true],
+  [
+    "a `reconcile` after a colleague's",
+    RECONCILE,
+    { live: "reconcile: monday", own: "reconcile: tuesday" },
+    true,
+  ],
   ["undoing a colleague's `reconcile`", RECONCILE, { live: "reconcile: monday", own: "size: 2" }, false],
   ["a recovery", [step("create", COMMAND, "bootstrap-g1")], { own: "generation: 1" }, true],
   ["a volume from a snapshot", [volume({ snapshotId: "1" })], { own: "snapshot: 1" }, true],

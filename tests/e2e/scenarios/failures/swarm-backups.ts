@@ -111,7 +111,10 @@ async function noted(world: World, storage: Storage): Promise<void> {
   await world.eventually(30, "the backup to be noted", async () => {
     const newest = (await storage.backups()).at(-1);
     const times = (await notes(world)).map(time => time.replace(/[-:]/g, ""));
-    assert.ok(times.some(time => newest?.startsWith(time)), `${newest} was not taken at ${times.join(", ")}`);
+    assert.ok(
+      times.some(time => newest?.startsWith(time)),
+      `${newest} was not taken at ${times.join(", ")}`,
+    );
   });
 }
 

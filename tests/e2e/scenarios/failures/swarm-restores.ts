@@ -98,7 +98,8 @@ async function jobAndPort(world: World, storage: Storage): Promise<void> {
     await runDueJobs(world);
 
     const rules = "nft list chain inet digitalocean-swarm from-containers";
-    const guardedPort = async (script: string) => /udp dport \{ (\d+)/.exec(await onManager(world, script))?.[1];
+    const guardedPort = async (script: string) =>
+      /udp dport \{ (\d+)/.exec(await onManager(world, script))?.[1];
     const now = await guardedPort(rules);
     const afterBoot = await guardedPort(`systemctl restart digitalocean-swarm-guard && ${rules}`);
     assert.deepEqual({ runs, now, afterBoot }, { runs: 1, now: "4789", afterBoot: "4789" });
@@ -128,7 +129,9 @@ async function emptySwarm(world: World, storage: Storage): Promise<void> {
   await onManager(world, "docker swarm leave --force");
   assert.match(await command(world, "status", 2), /first set `backup\.restore\.identity`/);
   const { identity } = storage.key;
-  const choice = await world.upFails(configOf(storage, { startEmpty, restore: { identity } }, { generation: 2 }));
+  const choice = await world.upFails(
+    configOf(storage, { startEmpty, restore: { identity } }, { generation: 2 }),
+  );
   const object = advised(choice, /The last backup of an earlier swarm: (\S+)/);
   assert.equal(object, earlier);
 
