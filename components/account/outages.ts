@@ -3,6 +3,9 @@ import type { Problem } from "../common/problem";
 import { REVERT_FIRST } from "../common/rollback";
 import type { AccountDroplet } from "./checks";
 
+/** The first step of a restore of the swarm's state. */
+export const SET_IDENTITY = "set `backup.restore.identity` to the private key of the swarm's backup";
+
 /** A node, with its droplet unless that was deleted. */
 export interface NodeInAccount {
   readonly name: string;
@@ -44,8 +47,6 @@ function adviceAfterDeletion(managers: readonly NodeInAccount[], hasBackups: boo
   if (remainingManagers > 0)
     return `Too few managers are left for a quorum. To recover, ${recover}; see docs/recovery.md`;
 
-  const purpose = hasBackups
-    ? "To restore the swarm from its backup, set `backup.restore.identity` to the backup's private key"
-    : "To form a new swarm";
+  const purpose = hasBackups ? `To restore the swarm, ${SET_IDENTITY}` : "To form a new swarm";
   return `No manager is left, unless the API token belongs to another account. ${purpose}, ${recover}. ${REVERT_FIRST}. Services wait until you have imported their data; see docs/recovery.md`;
 }

@@ -1,4 +1,5 @@
 /** Explains a swarm that no manager can report on, and keeps any advice from costing the quorum. */
+import { SET_IDENTITY } from "../../../components/account/outages";
 import { REVERT_FIRST } from "../../../components/common/rollback";
 import { hasLeader, isStarting, runsAsManager } from "../../inspect/membership";
 import {
@@ -15,10 +16,11 @@ import type { Evidence } from "./evidence";
 
 const FIX_MANAGERS =
   "More than half of the managers must run, and reach each other: fix the problems reported for the managers";
+const RAISE = "raise `swarm.generation` by one, and deploy";
 const NEW_SWARM =
   "The deployment keeps the volumes and any damaged files. If no manager's state is intact, the deployment forms a new swarm, which lacks any services that you deployed by hand; see docs/recovery.md";
 const RESTORED_SWARM =
-  "The deployment keeps the volumes and any damaged files. If no manager's state is intact, the deployment needs the swarm's backup, so first set `backup.restore.identity` to the backup's private key; see docs/backups.md";
+  "The deployment keeps the volumes and any damaged files. If no manager's state is intact, the deployment restores the swarm's backup; see docs/backups.md";
 /** The check must restart nothing, so it cannot use the Recovery Console. */
 const CHECK_BEFORE_RESTART =
   "No manager has reported whether the quorum can spare that manager. So before you restart it, check in DigitalOcean's control panel that the droplets of all other managers are on, and that their graphs show activity. Restart no other manager until `digitalocean-swarm status` advises that";
@@ -89,12 +91,14 @@ function adviceWithoutLeader(evidence: Evidence, running: number): string {
 export function recoveryAdvice(evidence: Evidence, condition?: string): string {
   const instruct = (step: string) =>
     condition ? `${condition}, ${step}` : step.replace(/^./, letter => letter.toUpperCase());
-  const raise = instruct("raise `swarm.generation` by one, and deploy");
+  const raise = instruct(RAISE);
   const hosts = evidence.managers.map(({ name }) => evidence.host(name));
 
   if (!hosts.some(host => runsAsManager(host) || damageOf(host) === "expiredCertificate")) {
-    const steps = condition ? [`${raise}.`, `${REVERT_FIRST}.`] : [`1. ${REVERT_FIRST}.`, `2. ${raise}.`];
-    return [...steps, evidence.cluster.hasSwarmBackups ? RESTORED_SWARM : NEW_SWARM].join("\n    ");
+    const { hasSwarmBackups } = evidence.cluster;
+    const recover = hasSwarmBackups ? instruct(`${SET_IDENTITY}, ${RAISE}`) : raise;
+    const steps = condition ? [`${recover}.`, `${REVERT_FIRST}.`] : [`1. ${REVERT_FIRST}.`, `2. ${recover}.`];
+    return [...steps, hasSwarmBackups ? RESTORED_SWARM : NEW_SWARM].join("\n    ");
   }
   if (evidence.cluster.unlockKey)
     return instruct(

@@ -127,7 +127,10 @@ async function emptySwarm(world: World, storage: Storage): Promise<void> {
 
   await takeBackup(world, storage);
   await onManager(world, "docker swarm leave --force");
-  assert.match(await command(world, "status", 2), /first set `backup\.restore\.identity`/);
+  assert.match(
+    await command(world, "status", 1),
+    /Set `backup\.restore\.identity`.* raise `swarm\.generation`/,
+  );
   const { identity } = storage.key;
   const choice = await world.upFails(
     configOf(storage, { startEmpty, restore: { identity } }, { generation: 2 }),
