@@ -7,7 +7,6 @@ from collections.abc import Mapping
 from dataclasses import asdict, replace
 from functools import partial
 from itertools import takewhile
-from zoneinfo import ZoneInfoNotFoundError
 
 from client.parse import iso_time
 from client.state import remove
@@ -65,11 +64,11 @@ def uncertain_runs(job: Job, now: float) -> list[str]:
     if history.is_queued:
         runs.append("a queued run")
 
-    try:
-        due = list(takewhile(lambda moment: moment <= now, job.triggers.after(history.handled)))
-    except ZoneInfoNotFoundError:
+    # This manager cannot compute the due times of a job with a problem, such as an unknown time zone.
+    if job.problem:
         return [*runs, f"any run that was due after {iso_time(history.handled)}"]
 
+    due = list(takewhile(lambda moment: moment <= now, job.triggers.after(history.handled)))
     if len(due) == 1:
         runs.append(f"the run that was due at {iso_time(due[0])}")
     elif due:

@@ -8,7 +8,7 @@ from helpers.cluster import Cluster, request, service
 
 from jobs.restore import skip_uncertain_runs
 from jobs.runs import job_of
-from model.jobs import DAY_SECONDS, History
+from model.jobs import DAY_SECONDS, History, Triggers
 
 NAME = "shop_invoices"
 DAILY = "0 3 * * *"
@@ -64,7 +64,11 @@ def test_a_queued_run_and_a_run_in_progress_do_not_start(restore):
     assert not job.history.advanced_to(job.triggers, BACKUP + HOUR + 1).started
 
 
-def test_an_unknown_time_zone_does_not_block_the_restore(restore):
-    job, warnings = restore(DAY_SECONDS, timezone="Mars/Olympus")
+@pytest.mark.parametrize("triggers", [{"timezone": "Mars/Olympus"}, {"cron": "damaged"}])
+def test_a_job_with_a_problem_blocks_no_restore_and_repeats_no_run_once_it_is_corrected(restore, triggers):
+    job, warnings = restore(DAY_SECONDS, **triggers)
     assert "any run that was due after 2027-01-10T00:00:00Z" in warnings
-    assert job.history.handled == BACKUP + DAY_SECONDS
+    corrected = Triggers(cron=DAILY)
+    assert (
+        not job.history.with_schedule(corrected, BACKUP).advanced_to(corrected, BACKUP + DAY_SECONDS).started
+    )
