@@ -12,6 +12,7 @@ export interface Wanted {
   /** Names the component in error messages, such as `SwarmCluster "prod"`. */
   readonly errorPrefix: string;
   readonly args: BackupPrefixes & {
+    readonly backup?: { readonly restore?: object };
     readonly ssh?: SshOptions;
     readonly workers?: Readonly<Record<string, { readonly formerName?: string }>>;
     readonly deleteData?: readonly string[];
