@@ -10,7 +10,7 @@ import json
 from typing import Optional
 
 from shared.engine import Json
-from shared.fixed_ports import refuse_other_ports
+from shared.fixed_ports import refuse_other_data_path_port
 from shared.progress import retry, run_step
 from shared.rotation import ROOT_CA, TOKENS, UNLOCK_KEY, recorded, with_labels
 from shared.settings import update_swarm
@@ -49,8 +49,8 @@ def main(
         return {**swarm, "Spec": spec}
 
     swarm = retry(node, keep)
-    # No node may join before the ports are right, because a join sets its host up for them only once.
-    refuse_other_ports(node, swarm, int(advertise.rpartition(":")[2]), data_path_port)
+    # No node may join before the port is right, because a join sets its host up for that port only once.
+    refuse_other_data_path_port(node, swarm, data_path_port)
     report = {
         "clusterId": swarm["ID"],
         "hostname": host,

@@ -43,7 +43,11 @@ test.each([
   ["in the future", "29990101T000000Z", 1],
 ])("a consent %s", async (_, time, code) => {
   const { bootstrap } = await withObjects(BACKUP);
-  expect(await bootstrap(time)).toMatchObject({ code });
+  const outcome = await bootstrap(time);
+  expect([outcome.code, outcome.stderr.includes("is before that backup, or in the future")]).toEqual([
+    code,
+    code === 1,
+  ]);
 });
 
 test("other objects, and the backups of other prefixes, need no consent", async () => {
