@@ -14,11 +14,19 @@ import time
 from pathlib import Path
 from typing import Any
 
-from shared.engine import Json, look_at_engine
+from shared.engine import Json, ask, look_at_engine
 from shared.listing import reachability
-from shared.progress import fail, run_step, say
+from shared.progress import fail, retry, run_step, say
 from shared.storage import Storage
-from shared.swarm import change_node, is_manager, labels_of, list_nodes, require_manager_of
+from shared.swarm import (
+    change_node,
+    is_manager,
+    labels_of,
+    list_nodes,
+    node_path,
+    require_manager_of,
+    update_node,
+)
 from shared.swarm_backups import backup_key, put_backup
 from shared.swarm_copy import is_locked, missing_files
 
@@ -49,6 +57,7 @@ def main(node: str, cluster: str, recipient: str, storage: str) -> None:
     with tempfile.TemporaryDirectory(dir=ASIDE) as aside:
         if shutil.disk_usage(aside).free < LEAST_FREE:
             fail(node, f"takes no backup: less than 1 GiB is free in {ASIDE}")
+        flush_last_change(node, own)
         copy_state(node, f"{engine['DockerRootDir']}/swarm", aside)
         require_restorable(node, Path(aside, "swarm"), f"{engine['DockerRootDir']}/swarm")
         encrypt(node, aside, recipient)
@@ -104,6 +113,18 @@ def require_quorum_without(node: str, own: str, managers: list[Json]) -> None:
             f" would be left for a quorum. These managers do not respond: {', '.join(dead)}. Bring them"
             " back, or replace them",
         )
+
+
+def flush_last_change(node: str, own: str) -> None:
+    """Adds an entry to the Raft log that changes nothing. A restore discards the entries that the log does
+    not mark as committed, and an entry's mark reaches the disk only with the next entry. So the backup would
+    lack the swarm's last change, however old. See MustSync in go.etcd.io/raft."""
+
+    def update() -> None:
+        entry = ask("GET", node_path(own))
+        update_node(entry, entry["Spec"])
+
+    retry(node, update)
 
 
 def copy_state(node: str, state: str, target: str) -> None:

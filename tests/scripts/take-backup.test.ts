@@ -53,6 +53,14 @@ test.each<[string, Parameters<typeof manager>, boolean]>([
   expect(/leaves this backup to node \S+\n$/.test(stderr)).toBe(!takes);
 });
 
+test("the Raft log gets a further entry before the copy, so that a restore keeps the last change", async () => {
+  const { host, storage } = await manager(HEALTHY);
+  let callsBefore: string[] | undefined;
+  host.engine.when(/^POST \/nodes\/this-node/, () => void (callsBefore ??= host.calls()));
+  expect(await take(host, storage)).toMatchObject({ code: 0 });
+  expect(callsBefore?.filter(call => call.startsWith("cp:"))).toEqual([]);
+});
+
 test("a manager that is being demoted leaves the backup to another manager", async () => {
   const { host, storage } = await manager(HEALTHY);
   host.engine.node("this-node").Spec.Role = "worker";
@@ -144,7 +152,7 @@ test("an engine that docker.service did not start is not touched", async () => {
 
 test("the label is set even after a conflict with another writer", async () => {
   const { host, storage } = await manager(HEALTHY);
-  host.engine.when(/^POST \/nodes/, times => (times === 1 ? OUT_OF_SEQUENCE : undefined));
+  host.engine.when(/^POST \/nodes/, times => ([1, 3].includes(times) ? OUT_OF_SEQUENCE : undefined));
   expect(await take(host, storage)).toMatchObject({ code: 0 });
-  expect(host.engine.count(/^POST \/nodes/)).toBe(4);
+  expect(host.engine.count(/^POST \/nodes/)).toBe(6);
 });
