@@ -12,7 +12,7 @@ from data.inventory import Inventory, take_inventory
 from deploy.apply.aliases import remove_aliases
 from deploy.apply.client import StackClient
 from deploy.apply.data_labels import pin_running_services, save_data_labels
-from deploy.apply.jobs import job_refusals
+from deploy.apply.jobs import with_job_problems
 from deploy.apply.locks import DeploymentLock, SwarmLock, claim, claims_of_others, placement_lock
 from deploy.apply.readiness import add_readiness_checks
 from deploy.apply.recovery import find_templated, track_recovery
@@ -128,8 +128,8 @@ def inspect_and_plan(client: StackClient, initial: Facts, fallback: Sequence[Ser
 
     if plan.waits_for_data and has_alerts():
         expect_stack(who, swarm, request.name)
-    refusals = [*plan.refusals, *job_refusals(plan)]
-    refuse(client, refusals or silent_registry_refusals(request, swarm, plan, facts.lookups))
+    plan = with_job_problems(plan, swarm, facts.is_recovery)
+    refuse(client, plan.refusals or silent_registry_refusals(request, swarm, plan, facts.lookups))
 
     others = affected_in_other_stacks(who, request, swarm, plan)
     losses = find_losses(swarm, plan, may_refuse=not facts.is_recovery, is_quick=False, others=others)

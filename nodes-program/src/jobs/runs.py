@@ -7,6 +7,7 @@ from dataclasses import asdict, dataclass, replace
 from functools import cached_property
 from typing import Optional
 
+from client.containers import inspect_container, read_exit_info
 from client.inspect import list_objects
 from client.logs import log_tail
 from client.parse import parse_services, parse_time
@@ -139,10 +140,22 @@ def ended_task(run: Optional[Service]) -> Optional[Task]:
     return next((task for task in run.tasks if not task.is_live), None) if run else None
 
 
+def ran_out_of_memory(task: Task) -> bool:
+    """Returns whether a task is known to have run out of memory. Only this node's engine is asked, because a
+    call to another node could delay the other jobs."""
+    try:
+        details = inspect_container(task.container_id) if task.container_id else None
+    except EngineError:
+        # The outcome must be saved even without its cause.
+        return False
+    return details is not None and read_exit_info(details).ran_out_of_memory
+
+
 def outcome_of(task: Task) -> tuple[int, str]:
     """Returns the exit status and the error message of a task that has ended."""
     if task.has_failed:
-        return task.exit_code if task.exit_code > 0 else NO_STATUS, task.public_error
+        cause = "it ran out of memory: " if ran_out_of_memory(task) else ""
+        return task.exit_code if task.exit_code > 0 else NO_STATUS, cause + task.public_error
     return (0, "") if task.has_exited else (NO_STATUS, "it was stopped, because its node was drained or lost")
 
 

@@ -18,11 +18,6 @@ from shared.service_labels import JOB_LABEL, LOGIN_LABEL, STACK_LABEL
 from shared.swarm import labels_of
 
 
-def job_refusals(plan: Plan) -> list[str]:
-    """Returns the reasons why this manager cannot schedule the plan's jobs."""
-    return list(with_job_problems(replace(plan, refusals=()), Swarm([], {}), is_recovery=False).refusals)
-
-
 def with_job_problems(plan: Plan, swarm: Swarm, is_recovery: bool) -> Plan:
     """Returns the plan with the reasons why this manager cannot schedule its jobs. A job that has had its
     problem before gets only a warning, so that it blocks neither a hotfix nor a recovery."""
