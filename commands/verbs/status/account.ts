@@ -22,6 +22,7 @@ import type { AccountView } from "./account-view";
 import type { Finding } from "./advice";
 import { type DriftContext, REFRESH } from "./drift/difference";
 import { type Drift, findDrift } from "./drift/drift";
+import { findGrownVolumes } from "./grown-volumes";
 import { checkLeftovers, type LeftoverReport } from "./leftovers";
 
 const NEW_IP_ADVICE =
@@ -183,8 +184,9 @@ async function compareAccount(
   };
 
   const deletedDroplets = nodes.flatMap(({ droplet, dropletId = "" }) => (droplet ? [] : dropletId));
-  const [[drift, { leftovers, notes, unchecked }], ...others] = await Promise.all([
+  const [[drift, { leftovers, notes, unchecked }], grown, ...others] = await Promise.all([
     driftIn({ api, deletedDroplets, sshPort: cluster.port }),
+    findGrownVolumes(saved, resources, api),
     reservedIpProblems(saved, api, droplets),
     ...nodeProblems,
   ]);
@@ -193,8 +195,8 @@ async function compareAccount(
     findings: [...outages, ...(untagged.length > 0 ? [tagProblem] : []), ...drift.problems, ...others.flat()],
     blocked: drift.blocked,
     leftovers,
-    notes,
-    unchecked: [...drift.unchecked, ...unchecked],
+    notes: [...notes, ...grown.notes],
+    unchecked: [...drift.unchecked, ...unchecked, ...grown.unchecked],
   };
 }
 

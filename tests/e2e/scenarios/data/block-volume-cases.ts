@@ -173,8 +173,10 @@ async function grownInConsole(cluster: Cluster): Promise<void> {
   await world.up(configOf(cluster, { size: 3 }));
   assert.deepEqual(await sizesOf(world, "data"), [3, 3]);
 
-  await pulumi(world, ["refresh", "--yes", "--target", "**:Volume::*"], LEGACY_DIFF);
+  const target = advised(await command(world, "status"), /grown from 1 to 3 GiB.*--target '(\S+)'/s);
+  await pulumi(world, ["refresh", "--yes", "--target", target], LEGACY_DIFF);
   await pulumi(world, ["preview", "--refresh"]);
+  assert.doesNotMatch(await command(world, "status"), /was grown/);
 
   const copy = { size: 1, snapshot: await takeSnapshot(world, grown) };
   await world.up(configOf(cluster, { size: 1 }, { copy }), REFRESH);
