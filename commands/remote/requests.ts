@@ -51,6 +51,7 @@ export type Request =
       readonly places: Places;
       readonly downloads: readonly Download[];
     }
+  | { readonly action: "await-users"; readonly names: readonly string[] }
   | { readonly action: "stop-for-swap"; readonly places: Places }
   | { readonly action: "swap"; readonly swaps: readonly object[] }
   | { readonly action: "run" | "run-command"; readonly name: string; readonly force?: boolean }
@@ -131,6 +132,7 @@ export const HANDLERS: Readonly<Record<Request["action"], readonly [string, stri
   fetch: ["volumes.backups", "fetch"],
   swap: ["volumes.backups", "swap"],
   "check-restore": ["volumes.replace", "check"],
+  "await-users": ["volumes.start", "await_users"],
   "stop-for-swap": ["volumes.replace", "stop_for_swap"],
 };
 

@@ -10,6 +10,7 @@ import type { Session } from "../../remote/session";
 import { CONTROL } from "../../remote/ssh-files";
 import { ANONYMOUS, findAnonymous } from "./list";
 import { awaitStop, reportCompleted, type VolumeLock } from "./lock";
+import { awaitUsers } from "./start";
 import { openTar } from "./tar-input";
 import { archiveOutput, transfer } from "./transfer";
 
@@ -98,6 +99,7 @@ export async function exportData(
     await protectEarlierArchive(origin, " while its services are stopped");
     await send(origin, plan.writers);
     await manager.finish();
+    await awaitUsers(session, [name], "the archive is complete");
   });
 }
 
@@ -177,4 +179,5 @@ export async function importData(
     await manager.response("done");
     report(`${name} is on ${target.name}`);
   }).finally(() => input.destroy());
+  await awaitUsers(session, [name]);
 }

@@ -164,7 +164,7 @@ export async function replaceData(
     const isRemoved = await removeIfEmpty(session, swap);
     if (isRemoved) contents.delete(swap.kept);
     const advice = isRemoved ? "" : `. To delete its former files: ${removalCommand(swap)}`;
-    session.report(`${swap.name} is restored, and its services are starting${advice}`);
+    session.report(`${swap.name} is restored${advice}`);
   }
 }
 

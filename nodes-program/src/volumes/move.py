@@ -1,9 +1,7 @@
 """The manager's part of `volumes move`: once the CLI has copied data to another node, moves the data labels
 there, so that the services follow."""
 
-import time
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass, field
 
 from backups.leases import leased, reload_services, restart
 from cli.dialog import COMMAND, Refusal, begin_changes, expect, reply
@@ -11,11 +9,10 @@ from data.abandoned import unmark_copies
 from data.inventory import Inventory, take_inventory
 from drain.prepare import await_one_offs, relocate_services
 from model.copy import ORIGINAL_ID, Copy, CopyState
-from model.health import STEADY_SECONDS, follows_failure, max_tasks_per_replica
+from model.health import follows_failure
 from model.mounts import is_path
 from model.records import at_stake
-from model.service import Service, Task
-from model.spec import Restart
+from model.service import Service
 from model.swarm import Node, Swarm, titles
 from model.volume import Volume
 from model.volume_templates import template_of
@@ -26,13 +23,10 @@ from volumes.disks import Content, inspect_disk
 from volumes.find_nodes import find_node, find_origin, refuse_tmpfs
 from volumes.group import Group, group_to_move
 from volumes.lock import lease_for, require_lock, stop_services
+from volumes.start import await_start
 
-# How long the services have to become healthy on the new node, which may have to pull their images.
-START_SECONDS = 600
 # The limit for each step that prepares the drain of the old node.
 DRAIN_SECONDS = 300
-# A service counts as failed on the new node once this many tasks of the same replica have failed.
-MOST_FAILURES = 3
 
 
 def move(name: str, to: str, source: str) -> None:
@@ -217,7 +211,7 @@ def switch_services_to_target(
     unmark_copies(COMMAND, target, group.copy_ids)
 
     expected_to_start = [service for service in movable if not was_failing(inventory.swarm, service)]
-    outcome = await_start(target, expected_to_start, earlier_task_ids)
+    outcome = await_start(expected_to_start, earlier_task_ids, target)
     # After a failure, move back only if no writer became healthy. A healthy writer may already have changed
     # the new copy.
     writers = [service for service in expected_to_start if service.spec.data & group.copy_ids.keys()]
@@ -261,69 +255,6 @@ def move_data_labels(
     inventory.set_copies(origin, group.copies(CopyState.LOCKED)).save()
     inventory.set_copies(target, group.copies()).save()
     inventory.set_copies(origin, moved).save()
-
-
-@dataclass
-class Start:
-    # The services that have had a healthy task.
-    healthy: set[str] = field(default_factory=set)
-    # The services that have failed, each with the reason.
-    failures: list[str] = field(default_factory=list)
-
-
-def await_start(node: Node, services: Sequence[Service], earlier_task_ids: Collection[str]) -> Start:
-    """Waits until each service has failed, has timed out, or has run all its replicas on `node` for
-    STEADY_SECONDS. Returns the services that had a healthy task, and the failures.
-
-    earlier_task_ids: the IDs of the tasks from before the move, which are ignored.
-    """
-    outcome = Start()
-    began = time.monotonic()
-    pending = list(services)
-    running_since: dict[str, float] = {}
-    while pending:
-        now = time.monotonic()
-        polled = reload_services(COMMAND, names_of(pending))
-        pending = []
-        for service in polled:
-            tasks = [
-                task for task in service.tasks if task.node_id == node.id and task.id not in earlier_task_ids
-            ]
-            running = [task for task in tasks if task.is_running]
-            steady = [
-                task for task in running if now - running_since.setdefault(task.id, now) >= STEADY_SECONDS
-            ]
-
-            if steady:
-                outcome.healthy.add(service.name)
-            if len(steady) >= service.spec.replicas:
-                continue
-            if should_stop_waiting(service, tasks) or now - began >= START_SECONDS:
-                outcome.failures.append(f"{service.name}: {failure_reason(service, tasks)}")
-            else:
-                pending.append(service)
-        time.sleep(0.5)
-    return outcome
-
-
-def should_stop_waiting(service: Service, tasks: Sequence[Task]) -> bool:
-    """Returns whether to stop waiting for a service: it has completed, or a replica has exited too often."""
-    template = service.spec.template
-    attempts = (template.body.get("RestartPolicy") or {}).get("MaxAttempts") or MOST_FAILURES
-    limit = 1 if template.restart is Restart.NONE else min(attempts, MOST_FAILURES)
-    exits = [task for task in tasks if task.has_exited]
-    is_complete = service.may_exit and any(task.has_exited and not task.has_failed for task in tasks)
-    return is_complete or max_tasks_per_replica(exits) >= limit
-
-
-def failure_reason(service: Service, tasks: Sequence[Task]) -> str:
-    """Returns why a service did not start: the last exit among `tasks`, a waiting task's error, or a
-    timeout."""
-    exited = [task for task in tasks if task.has_exited]
-    if exited:
-        return exited[-1].error or "it has exited with status 0"
-    errors = (task.error for task in service.live_tasks if task.error)
-    return next(errors, f"it is not healthy after {START_SECONDS} s")
 
 
 def forget(name: str, hostname: str) -> None:

@@ -127,6 +127,7 @@ export class ResticNode {
   public async respond(request: Request): Promise<object> {
     if (request.action === "check-restore")
       return { staying: [], databaseData: [], withoutWriters: [], oneOffs: [], withPreStart: [] };
+    if (request.action === "await-users") return { failures: [] };
     if (request.action === "look")
       return {
         copies: [...this.restored].map(name => ({ name, hostname: "n0", state: "current" })),
