@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { SwarmClusterArgs } from "./cluster/args";
 import { childrenOf, type ClusterChildren, registerChildren } from "./cluster/children";
 import { ClusterGates } from "./cluster/gates";
+import { lostLabels } from "./cluster/lost-labels";
 import { type ClusterNodeOutput, outputsOf } from "./cluster/outputs";
 import {
   assignWorkerAddresses,
@@ -253,6 +254,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
       ports: settings.swarm.ports,
       openPorts: this.openPorts,
       nodes: pulumi.all([this.managers, this.workers]).apply(lists => lists.flat()),
+      lostLabels: () => lostLabels(name, settings.nodes),
       sshFrom: settings.network.firewall.sshFrom,
       infrastructure: infrastructureOf(this, settings, pools, swarm),
       generation: settings.swarm.generation,

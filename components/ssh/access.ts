@@ -68,6 +68,8 @@ export interface ProgramCluster {
   readonly openPorts: pulumi.Output<OpenPortsOutput>;
   /** All nodes, starting with the first manager. */
   readonly nodes: pulumi.Output<readonly AddressedNode[]>;
+  /** Returns the node labels that this update takes from the last node that has them. */
+  readonly lostLabels: () => Promise<readonly string[]>;
   /** The value of `firewall.sshFrom`. */
   readonly sshFrom: pulumi.Input<readonly string[]>;
   readonly infrastructure: ClusterInfrastructure;

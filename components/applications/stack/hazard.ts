@@ -16,7 +16,7 @@ export interface Hazard extends ValidationError {
   readonly subject: string;
   /** Set if the user has consented, and should still be reminded. Such a hazard is only a warning. */
   readonly isAllowed?: boolean;
-  /** Set if the fault lies in the checkout and not in its commit, so that no revert needs the hazard. */
+  /** Set if the fault lies in the checkout or the cluster, and not in the stack's commit, so that no revert needs it. */
   readonly isOfCheckout?: boolean;
   /** LEGACY: set if version 0.13.0 may not have recognized the hazard, and so may have deployed it without a record. */
   readonly isNewlyKnown?: boolean;

@@ -24,6 +24,7 @@ import { describeFolders } from "./folders";
 import { warningsOf } from "./hazard";
 import { type HazardRecord, refuseNewHazards } from "./hazards";
 import { envSourcesOf, lostEnvFiles } from "./lost-env-files";
+import { lostLabelHazards } from "./placement";
 import { closedPortWarnings, reservedPortErrors } from "./ports";
 import { latestTagNotes } from "./preview/ineffective";
 import { proxyStacks } from "./program-ingress";
@@ -159,6 +160,7 @@ export function planOf(context: StackContext): Plan {
       ...keys,
       ...(merged ? unbuiltCodeHazards(requested, merged) : []),
       ...secretArgumentHazards(real, redacted),
+      ...lostLabelHazards(real, (await cluster?.lostLabels()) ?? []),
       ...(named ? named.hazards : []),
     ]);
     const { sources: imageSources, upload }: ProvidedImages = named
