@@ -122,7 +122,12 @@ export class LastSwarm {
 
   /** Returns the stdin of the last Command that reconciled a pool. */
   public sentTo(pool: string): string | undefined {
-    return this.command(`${pool}-reconcile`)?.stdin;
+    return this.stdinOf(`${pool}-reconcile`);
+  }
+
+  /** Returns the stdin with which a Command has run. */
+  public stdinOf(name: string): string | undefined {
+    return this.command(name)?.stdin;
   }
 
   /**

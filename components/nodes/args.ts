@@ -69,7 +69,8 @@ export interface NodeOptions {
   readonly labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
    * Whether the swarm schedules tasks on the node. With `pause`, the node keeps its tasks but gets no new ones. With
-   * `drain`, its tasks move to other nodes. A change is applied to running nodes. @default "active"
+   * `drain`, its tasks move to other nodes, and the drain is undone if a task fails to start there. A change is applied to
+   * running nodes. @default "active"
    * @change applied
    */
   readonly availability?: pulumi.Input<Availability>;

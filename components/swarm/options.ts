@@ -126,9 +126,9 @@ export interface SwarmOptions {
    */
   readonly generation?: number;
   /**
-   * Whether a node may be removed even if a service would then be missing replicas, for example because no other node has
-   * room for them. If false, the node stays, and `pulumi up` fails with the name of the service and the reason. A change is
-   * applied in place.
+   * Whether a node may be removed, or get `availability: drain`, even if a service would then be missing replicas, for
+   * example because no other node has room for them. If false, the node keeps its tasks, and `pulumi up` fails with the name
+   * of the service and the reason. A change is applied in place.
    * @default false
    * @change applied
    */

@@ -8,20 +8,26 @@
 main() {
   if [[ $WANTED == on ]]; then
     is_served && return
-    keep_quorum
-    serve
+    with_restart serve
   elif [[ -e $DROP_IN || -e $API_DIR ]]; then
-    keep_quorum
-    stop_serving
+    with_restart stop_serving
     say "no longer serves the Docker API on $API_PORT"
   fi
 }
 
-# Waits until the other managers have a quorum without this manager. If this manager's engine is down or locked, it does not
-# count towards the quorum, so there is no need to wait.
-keep_quorum() {
+# with_restart FUNCTION: runs a function that restarts the engine, once the other managers have a quorum without this manager,
+# and then waits for the services. An engine that is down or locked runs no task, and does not count towards the quorum.
+with_restart() {
+  local before=''
   read_swarm_state
   [[ $SWARM_MANAGER != true ]] || wait_for_quorum_margin
+  # A manager without a leader cannot list its services, and the restart may be what repairs it.
+  if [[ $SWARM_STATE == active ]] && reads_swarm; then
+    before=$(python3 -ES guard_restart.py "$NODE" before </dev/null) || exit
+  fi
+  if [[ $before ]]; then save_files --drained || true; else save_files || true; fi
+  "$1"
+  [[ -z $before ]] || python3 -ES guard_restart.py "$NODE" after <<<"$before"
 }
 
 run_step "$@"

@@ -2,23 +2,28 @@
 managers, it also applies the swarm's settings. It changes only what differs.
 
 A label on each node holds its name in the program: a host that has the node ID of another node is refused.
-Nodes that remain of lost hosts are removed: see leftovers.py.
+Nodes that remain of lost hosts are removed: see leftovers.py. After a repair, the nodes must be able to start
+tasks: see repair/verify.py.
 
 In: cluster: the swarm's ID. role: manager or worker. ready_seconds: for all nodes to be ready. listen_port:
     the managers' port. data_path_port: 0 if it is not to be checked. reconcile: another value puts back what
     was changed by hand. roster: for each node id, name, availability and labels, and former_name if its
     pool was renamed; for a manager also the address that it advertises. generation: another value makes the
-    script run again. The rest is for managers: see settings.py.
+    script run again. drain_seconds: for the tasks of a drained node to stop, and as long again to run
+    elsewhere. The rest is for managers: see settings.py.
 Out: {"roles": {NODE ID: ROLE}} for all nodes of the swarm, which swarm/membership/roles.ts reads.
 """
 
 import json
 
-from client.inspect import inspect_nodes, inspect_quorum
+from client.inspect import inspect_nodes, inspect_quorum, inspect_swarm
 from data.pins import announce_drains, require_pins
+from drain.availability import NodeChange
 from drain.leaving_label import call_off_removals
 from drain.prepare import prepare_drain
+from drain.written_files import save_files_on
 from model.quorum import REMOVE_VOTER
+from repair.verify import note_repair, verify_repair
 from shared.addresses import require_own_addresses
 from shared.earlier_runs import replace_earlier_runs
 from shared.engine import Json
@@ -47,6 +52,7 @@ def main(
     external_cas: str = "",
     allow_missing_replicas: str = "",
     generation: int = 0,
+    drain_seconds: int = 2 * WAIT_SECONDS,
 ) -> None:
     pool = Pool(node, role, reconcile, roster)
     replace_earlier_runs(node, f"reconcile {role} {node}")
@@ -57,6 +63,7 @@ def main(
     pool.wait_until_ready(ready_seconds, cluster, lambda: call_off_removals(node, pool.seen.values()))
     # `others` is from before these checks: a host that is just joining has joined when remove_nameless runs.
     others = pool.others
+    doubtful = note_repair(pool, generation)
     if role == "manager":
         require_own_addresses(pool, cluster)
     look_at_newcomers(pool, cluster, data_path_port)
@@ -64,9 +71,13 @@ def main(
     drained = pool.to_be_drained()
     if drained:
         announce_drains(node, require_pins(node, drained), drained)
-        reasons = prepare_drain(node, drained, ready_seconds)
+        unsaved = [line for node_id in sorted(drained) for line in save_files_on(node, node_id)]
+        reasons = unsaved or prepare_drain(node, drained, ready_seconds)
         if reasons:
             fail(node, f"no node is drained, as {'; '.join(reasons)}. Fix that, then run 'pulumi up' again")
+    change = None
+    if drained or pool.changes_labels():
+        change = NodeChange(node, inspect_swarm(node), [pool.seen[node_id] for node_id in sorted(drained)])
     if role == "manager":
         # Checked before the settings: if the swarm were locked and this failed, its unlock key would be in no
         # output.
@@ -76,9 +87,12 @@ def main(
     else:
         demote_promoted(pool)
     pool.update()
+    if change:
+        change.confirm(drain_seconds)
     remove_nameless(pool, others)
     if role == "manager":
         warn_of_removed_voters(node)
+    verify_repair(pool, doubtful)
     members = [*pool.seen.values(), *pool.others]
     print(json.dumps({"roles": {member["ID"]: member["Spec"]["Role"] for member in members}}))
 

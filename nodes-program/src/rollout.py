@@ -12,6 +12,7 @@ import json
 from typing import Optional
 
 from checks.rejoin import await_rejoin
+from checks.sites import await_urls, working_urls
 from client.inspect import inspect_nodes, inspect_quorum, inspect_swarm
 from data.pins import announce_drains, require_pins
 from drain.prepare import prepare_drain
@@ -30,7 +31,8 @@ from shared.swarm import AVAILABILITY_LABEL, DAEMON_LABEL, MAINTENANCE_LABEL, ch
 from shared.swarm import labels_of, list_nodes, look_at_node, look_at_swarm, membership_lock, name_of
 from shared.swarm import POOL_DAEMON_LABEL, require_manager_of, update_node, without_label
 
-# On a node that is drained for a change: what it gets back, and which services lacked replicas before.
+# On a node that is drained for a change: what it gets back, which services lacked replicas before, and which
+# URLs worked.
 ROLLOUT_LABEL = "digitalocean-swarm.rollout"
 
 
@@ -67,13 +69,19 @@ def main(
             warn_of_clients(node, version)
         ids = [one["ID"] for one in batch]
         changed = [one for one in list_nodes() if ROLLOUT_LABEL in labels_of(one["Spec"])]
-        take_back([one for one in changed if one["ID"] not in ids], ready_seconds, drain_seconds)
+        settings = " ".join([daemon, *sorted(own.values())])
+        done = [one for one in changed if one["ID"] not in ids]
+        # Other settings may be what repairs these nodes, so their services are awaited after their own turn.
+        outdated = [one for one in done if names and kept_of(one).get("settings", settings) != settings]
+        for one in outdated:
+            give_back(one, ready_seconds)
+        take_back([one for one in done if one not in outdated], ready_seconds, drain_seconds, settings)
         if batch:
             pinned = require_pins(node)
             if not changed:
                 announce_drains(node, pinned)
         for one in batch:
-            drain(one, drain_seconds)
+            drain(one, drain_seconds, {"settings": settings, "isForSettings": label in others})
         # Forgets the last change while this one runs. Some hosts have had this one by now: if somebody asks
         # for the last one again, they need it again.
         if is_asked_for and batch and any(noted.get(one, one in own) for one in others):
@@ -129,9 +137,9 @@ def refuse_downgrade(node: Json, version: str) -> None:
         )
 
 
-def drain(node: Json, seconds: int) -> None:
+def drain(node: Json, seconds: int, purpose: Json) -> None:
     """Drains a node. Returns when nothing runs on it and no service is worse off; otherwise gives it its
-    tasks back and fails."""
+    tasks back and fails. purpose: what the node's label notes about the engines' settings."""
     name, node_id = name_of(node), node["ID"]
     if not is_ready(node):
         await_report(name, node_id)
@@ -151,6 +159,7 @@ def drain(node: Json, seconds: int) -> None:
     if reasons:
         give_up(node, f"{'; '.join(reasons)}. Fix that")
     swarm = inspect_swarm(name)
+    first = first_look(swarm, node_id)
 
     def change() -> Json:
         seen = look_at_node(node_id)
@@ -159,12 +168,16 @@ def drain(node: Json, seconds: int) -> None:
         spec = seen["Spec"]
         labels = labels_of(spec)
         # An earlier run may have drained the node already.
-        kept = kept_of(seen) if ROLLOUT_LABEL in labels else first_look(swarm, node_id)
+        kept = kept_of(seen) if ROLLOUT_LABEL in labels else first
         if ROLLOUT_LABEL in labels and spec["Availability"] == "drain":
+            if kept.get("settings", purpose["settings"]) != purpose["settings"]:
+                noted = {**labels, ROLLOUT_LABEL: json.dumps({**kept, **purpose})}
+                update_node(seen, {**spec, "Labels": noted})
             return kept
         # The node may have been given tasks again since, by the program or by hand.
         kept = {
             **kept,
+            **purpose,
             "running": running_counts(swarm, node_id),
             "availability": spec["Availability"],
             "given": labels.get(AVAILABILITY_LABEL, ""),
@@ -191,6 +204,7 @@ def first_look(swarm: Swarm, node_id: str) -> Json:
     return {
         "lacking": sorted(incomplete_services(swarm)),
         "global": sorted(service for service, here in global_services(swarm, node_id).items() if here),
+        "urls": working_urls(swarm),
     }
 
 
@@ -204,7 +218,7 @@ def give_up(node: Json, reason: str) -> None:
     )
 
 
-def take_back(nodes: list[Json], ready_seconds: int, drain_seconds: int) -> None:
+def take_back(nodes: list[Json], ready_seconds: int, drain_seconds: int, settings: str) -> None:
     """Gives nodes that were changed their availability back when they are healthy members again, and waits
     until their services run again. Until then the nodes keep their label, so that the next update waits for
     the same."""
@@ -215,6 +229,11 @@ def take_back(nodes: list[Json], ready_seconds: int, drain_seconds: int) -> None
     lacking = set.intersection(*(set(kept_of(node)["lacking"]) for node in nodes)) if nodes else set()
     for node in nodes:
         await_services(node, drain_seconds, lacking)
+        # With other settings, the user has abandoned this update.
+        if kept_of(node).get("settings") == settings:
+            await_sites(node, drain_seconds)
+        change_node(name_of(node), node["ID"], lambda spec: without_label(spec, ROLLOUT_LABEL))
+        say(name_of(node), "is back")
 
 
 def kept_of(node: Json) -> Json:
@@ -271,8 +290,25 @@ def await_services(node: Json, seconds: int, lacking: set[str]) -> None:
             f" {', '.join(missing())}. 'docker service ps SERVICE' on a manager shows why. Repair or remove"
             " those services, then run 'pulumi up' again",
         )
-    change_node(name, node["ID"], lambda spec: without_label(spec, ROLLOUT_LABEL))
-    say(name, "is back")
+
+
+def await_sites(node: Json, seconds: int) -> None:
+    """Fails if a URL has worked before the node's update, and no longer does. Only faulty settings stop the
+    next update too, because any other fix may be a stack's deployment, which waits for this script."""
+    name, kept = name_of(node), kept_of(node)
+    failing = await_urls(name, kept["urls"], seconds)
+    if not failing:
+        return
+    if kept["isForSettings"]:
+        advice = "In `daemon`, set each changed key to its former value, or a new key to Docker's default"
+    else:
+        change_node(name, node["ID"], lambda spec: without_label(spec, ROLLOUT_LABEL))
+        advice = "Follow the advice of 'digitalocean-swarm status'"
+    fail(
+        name,
+        f"is back after its host was updated, but these URLs no longer work: {', '.join(failing)}. The"
+        f" remaining nodes were not updated. {advice}, then run 'pulumi up' again",
+    )
 
 
 def is_back(node_id: str) -> bool:

@@ -1,8 +1,8 @@
 """Saves the data files that this node's containers have outside volumes. Docker deletes the
 containers of tasks when it stops or leaves its swarm.
 
-Arguments: the node's name, and `--drained` if rollout.py has just checked and drained the node. Otherwise no
-manager has said which paths the services ignore now, so no path is ignored.
+Arguments: the node's name, and `--drained` if a manager has just checked the node with `save_files_on`.
+Otherwise no manager has said which paths the services ignore now, so no path is ignored.
 
 Exits with the status UNCHECKABLE if the files of this node can never be listed.
 """
@@ -62,7 +62,7 @@ def main(node: str, is_drained: bool) -> None:
     for warning in warnings:
         say(node, f"warning: {warning}")
     if errors := refusals(scans):
-        fail(node, "\n".join([*errors, "The node takes no tasks until `pulumi up` succeeds."]))
+        fail(node, "\n".join([*errors, "Fix that, then run `pulumi up` again."]))
     if not all(scan.is_checkable for scan in scans):
         sys.exit(UNCHECKABLE)
 

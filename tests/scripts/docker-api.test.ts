@@ -3,6 +3,7 @@ import * as path from "node:path";
 
 import { DROP_IN, dropIn, manager, port, restarts, serve, UNIT } from "./helpers/docker-api-host";
 import type { FakeHost } from "./helpers/fake-host";
+import type { Fate } from "./helpers/fake-services";
 
 test("the API is added to the unit's own sockets, and only root can read its files", async () => {
   const host = manager();
@@ -147,4 +148,36 @@ test("the script waits for the managers to reach each other, and continues if on
   const { code, stderr } = await serve(host);
   expect(code).toBe(0);
   expect(stderr).toMatch(/waited 1 s for the managers to reach each other, and the nodes to report\n/);
+});
+
+describe("a manager with tasks", () => {
+  /** Its restart ends the task of `web`, whose successor has this fate. */
+  function running(fate: Fate): FakeHost {
+    const host = manager();
+    const { specs } = host.engine;
+    specs.add("web", { on: ["control-node"] });
+    const [first] = specs.tasks;
+    let looks = 0;
+    host.engine.when(/^GET \/tasks/, () => {
+      // The swarm notices the end of the container late.
+      if (!first || restarts(host) === 0 || ++looks !== 3) return;
+      specs.fateOf = () => fate;
+      Object.assign(first, { DesiredState: "shutdown", Status: { State: "shutdown" } });
+    });
+    return host;
+  }
+
+  test("is done once its services run again", async () => {
+    const host = running("runs");
+    expect(await serve(host, {}, 60)).toMatchObject({ code: 0 });
+    expect(host.engine.specs.events).toEqual(["web starts", "web starts"]);
+  });
+
+  test("fails if a service does not return, so that no further manager is restarted", async () => {
+    const { code, stderr } = await serve(running("unhealthy"), {}, 2);
+    expect(code).toBe(1);
+    expect(stderr).toMatch(
+      /error: its engine was restarted for the Docker API, and since then web lacks tasks/,
+    );
+  });
 });

@@ -197,6 +197,7 @@ const OTHERS = [
   "demote_managers",
   "copy_certificates",
   "await_proxy",
+  "guard_restart",
   "retry_certificates",
   "repair-engine",
   "repair-node",

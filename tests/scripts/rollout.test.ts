@@ -44,6 +44,9 @@ describe("the next nodes", () => {
       lacking: ["broken"],
       global: [],
       running: { web: 2 },
+      settings: "",
+      isForSettings: false,
+      urls: [],
     });
   });
 
@@ -323,6 +326,24 @@ describe("another maintenance, or other settings of the engine", () => {
     expect((await word("spring", "web-1")).stderr).toBe("web-0: is back\nweb-1: is drained\n");
     expect((await word("spring", "")).stderr).toBe("web-1: is back\n");
     expect(host.engine.swarm.Spec.Labels).toEqual({ "digitalocean-swarm.maintenance": "spring" });
+  });
+
+  test("reaches a node whose services the last settings have broken, and then awaits those services", async () => {
+    const host = new FakeHost().manager().node("w0", named("web-0")).node("w1", named("web-1"));
+    const { specs } = host.engine;
+    specs.add("web", { constraints: ["node.labels.digitalocean-swarm.node==web-1"] });
+    const step = (DAEMON: string, NAMES: string) => roll(host, { DAEMON, VERSION: "any", NAMES });
+    await step("faulty", "web-1");
+    specs.fateOf = () => "unhealthy";
+    const broken = /web-1: error: is back .* still lack replicas: web\./;
+    expect((await step("faulty", "")).stderr).toMatch(broken);
+    expect((await step("faulty", "web-0")).stderr).toMatch(broken);
+
+    expect(await step("corrected", "web-0")).toMatchObject({ code: 0, stderr: "web-0: is drained\n" });
+    expect((await step("corrected", "web-1")).stderr).toBe("web-0: is back\nweb-1: is drained\n");
+    expect((await step("corrected", "")).stderr).toMatch(broken);
+    specs.setState("web", "running");
+    expect(await step("corrected", "")).toMatchObject({ code: 0, stderr: "web-1: is back\n" });
   });
 
   test("applies to every node again if it was turned off meanwhile: new nodes may not have had it", async () => {

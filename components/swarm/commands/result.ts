@@ -66,17 +66,18 @@ export function resultIn(stdout: string | undefined, what: ResultKind, command: 
  * Repeats the `plan:`, `note:` and `warning:` lines of a Command's script as Pulumi log messages. Otherwise they would be lost,
  * because in a terminal each line of a script's progress overwrites the previous one.
  *
- * @param lastTriggers - The Command's triggers in the last state. If they are unchanged, the script did not run and nothing is
- * logged.
+ * @param last - The value of `cause` in the last state. If it is unchanged, the script did not run and nothing is logged.
+ * @param cause - The input whose change runs the script.
  */
 export function relayWarnings(
   command: remote.Command,
-  lastTriggers: Promise<readonly string[] | undefined>,
+  last: Promise<unknown>,
+  cause: pulumi.Output<unknown> = command.triggers,
 ): void {
   // `stderr` may be missing from a stored state, although its type says otherwise.
   const stderrOutput: pulumi.Output<string | undefined> = command.stderr;
-  pulumi.all([stderrOutput, command.triggers]).apply(async ([stderr = "", triggers]) => {
-    if (isDeepStrictEqual(await lastTriggers, triggers)) return;
+  pulumi.all([stderrOutput, cause]).apply(async ([stderr = "", present]) => {
+    if (isDeepStrictEqual(await last, present)) return;
 
     const messages = messagesIn(stderr);
     for (const { kind, text } of messages)

@@ -148,6 +148,7 @@ export interface Inputs {
     readonly DATA_PATH_PORT: number;
     readonly RECONCILE: string;
     readonly ROSTER: readonly RosterEntry[];
+    readonly DRAIN_SECONDS?: number;
   } & Partial<SwarmWide>;
   readonly "permit-deletion": {
     readonly CLUSTER: string;

@@ -6,8 +6,12 @@ import { lastDockerApi } from "../../last-state/outputs";
 import { DOCKER_API_PORT } from "../../network/ports";
 import type { SwarmNode } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
+import { relayWarnings } from "../commands/result";
 import { input, type Inputs, type ServerFiles } from "../commands/script";
 import { Authority } from "./certificates";
+
+/** Time for the restart, for saving the files outside volumes, and for the waits of nodes-program/src/guard_restart.py. */
+const RESTART_SECONDS = 600 + 720 + 900;
 
 /** Address and credentials for a client of the Docker API. */
 export interface DockerApiOutput {
@@ -132,10 +136,15 @@ export class DockerApi extends pulumi.ComponentResource {
           about: node.name,
           on: node,
           stdin: pulumi.secret(stdin),
-          seconds: 600,
+          seconds: RESTART_SECONDS,
           triggers: [node.identity],
         },
         { parent: this, dependsOn: [...dependencies] },
+      );
+      relayWarnings(
+        command,
+        context.last.then(last => last.stdinOf(`${node.name}-docker-api`)),
+        command.stdin,
       );
       dependencies = [command];
     }

@@ -4,10 +4,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { map } from "../../common/reader";
 import type { NodeOutput, Role } from "../../nodes/node";
 import type { SwarmContext } from "../commands/context";
-import { stdoutOf } from "../commands/result";
+import { relayWarnings, stdoutOf } from "../commands/result";
 import { BOUNDS, input, type Inputs, type RosterEntry, type SwarmWide } from "../commands/script";
 import { reusableLegacyStdin } from "../legacy";
-import type { SwarmSettings } from "../resolve";
+import { DEFAULT_TIMEOUTS, type SwarmSettings } from "../resolve";
 import { engineAddresses } from "./addresses";
 import type { Joined, Member } from "./join";
 import { warnOfWrongRoles } from "./roles";
@@ -87,6 +87,7 @@ function reconcilePool(
         DATA_PATH_PORT: usesAdvertisedDataPath(settings) ? settings.ports.dataPath : 0,
         RECONCILE: settings.reconcile,
         ...swarmSettings,
+        ...drainTimeout(settings, entries),
         ROSTER: rosterOf(entries),
       }) satisfies Inputs["reconcile-pool"],
   );
@@ -98,17 +99,30 @@ function reconcilePool(
     );
   });
 
-  return context.apply(
+  const command = context.apply(
     {
       name: `${name}-reconcile`,
       script: "reconcile-pool",
       about: name,
       on: context.firstManager,
       stdin,
-      seconds: BOUNDS.LOCK_SECONDS + 420 + 60 * members.length,
+      seconds: BOUNDS.LOCK_SECONDS + 420 + 2 * settings.timeouts.drain + 60 * members.length,
     },
     { dependsOn: [firstManagerJoined] },
   );
+
+  relayWarnings(
+    command,
+    context.last.then(last => last.sentTo(name)),
+    command.stdin,
+  );
+  return command;
+}
+
+/** Leaves the timeout out where the script's default serves, because each new input runs the script again. */
+function drainTimeout({ timeouts: { drain } }: SwarmSettings, entries: readonly RosterEntry[]) {
+  const hasDrain = entries.some(({ availability }) => availability === "drain");
+  return hasDrain && drain !== DEFAULT_TIMEOUTS.drain ? { DRAIN_SECONDS: drain } : {};
 }
 
 /**

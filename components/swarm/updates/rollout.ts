@@ -123,7 +123,7 @@ function rolloutScript(
       ),
     seconds:
       BOUNDS.LOCK_SECONDS +
-      (timeouts.boot + 3 * timeouts.drain) * Math.max(1, batch.length) +
+      (timeouts.boot + 4 * timeouts.drain) * Math.max(1, batch.length) +
       SAVE_SECONDS * batch.length +
       300,
   };

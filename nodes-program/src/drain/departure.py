@@ -15,23 +15,20 @@ from data.pins import pin_services, start_anew
 from drain.leaving_files import files_in_the_way
 from drain.leaving_label import LeavingLabel
 from drain.prepare import prepare_drain
-from drain.tasks import are_starting, await_report, left_worse_off, running_counts, runs_nothing
+from drain.tasks import are_starting, await_report, left_worse_off, may_be_lost, running_counts, runs_nothing
 from images.sync import images_in_the_way
 from model.records import at_stake
 from shared.engine import Json
 from shared.listing import hostname_of
 from shared.progress import WAIT_SECONDS, fail, retry, say, wait_until
 from shared.removal import demote, remove
-from shared.settings import MISSING_LABEL
 from shared.swarm import (
     LOCK,
     all_reported,
     find_node,
     is_manager,
-    labels_of,
     list_nodes,
     look_at_node,
-    look_at_swarm,
     membership_lock,
 )
 
@@ -195,7 +192,3 @@ def remove_nodes_of(
             Departure(hostname, node, drain_seconds, leaves_first).run()
             refuse_unchecked(hostname, node["ID"])
             say(hostname, "left the swarm")
-
-
-def may_be_lost() -> bool:
-    return MISSING_LABEL in labels_of(look_at_swarm()["Spec"])

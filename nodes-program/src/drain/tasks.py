@@ -18,7 +18,8 @@ from model.service import Service, State
 from model.spec import Mode
 from model.swarm import Swarm
 from shared.progress import WAIT_SECONDS, say, wait_until
-from shared.swarm import look_at_node
+from shared.settings import MISSING_LABEL
+from shared.swarm import labels_of, look_at_node, look_at_swarm
 
 STATES_THAT_MAY_BE_UP = ("unknown", "ready")
 # Why the scheduler skips a node (manager/scheduler/filter.go of swarmkit). EXCLUDED: the node may not run the
@@ -121,12 +122,7 @@ def left_worse_off(
 
     for service in services_with_fewer_tasks():
         if any(task.node_id == node_id and not task.has_exited for task in service.stopped_replicas):
-            say(
-                who,
-                f"warning: the drain has stopped {service.name}, and the service's restart policy prevents a"
-                f" restart. To start the service, run 'docker service update --force {service.name}' on a"
-                " manager",
-            )
+            warn_of_stopped(who, service, "the drain")
 
     return [
         "{} runs {} of {} tasks ({})".format(
@@ -134,6 +130,19 @@ def left_worse_off(
         )
         for service in services_yet_to_recover()
     ]
+
+
+def warn_of_stopped(who: str, service: Service, cause: str) -> None:
+    say(
+        who,
+        f"warning: {cause} has stopped {service.name}, and the service's restart policy prevents a restart."
+        f" To start the service, run 'docker service update --force {service.name}' on a manager",
+    )
+
+
+def may_be_lost() -> bool:
+    """Returns the program's `swarm.allowMissingReplicas`."""
+    return MISSING_LABEL in labels_of(look_at_swarm()["Spec"])
 
 
 def why_not_running(service: Service) -> str:

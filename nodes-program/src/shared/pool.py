@@ -138,6 +138,15 @@ class Pool:
             and wanted_spec(spec, self.nodes[node_id], self.role, self.reconcile)["Availability"] == "drain"
         }
 
+    def changes_labels(self) -> bool:
+        """Returns whether `update` will give other labels to a node that the program has labelled before."""
+        for node_id, node in self.seen.items():
+            labels = labels_of(node["Spec"])
+            given = {key: labels.get(key) for key in labels.get(MANAGED_LABEL, "").split()}
+            if NAME_LABEL in labels and given != self.nodes[node_id].labels:
+                return True
+        return False
+
     def update(self) -> None:
         """Gives the nodes their labels and availability, and managers their role."""
         if wait_until(self.name, WAIT_SECONDS, "the swarm to accept the nodes' updates", self.is_up_to_date):

@@ -36,7 +36,11 @@ export const TOPICS = {
   repair: [`${MEMBERSHIP}/repair-*.ts`, `${NODES}/{repair/**,repair-*}`],
   autolock: [`${NODES}/unlock*`, "commands/verbs/unlock.ts"],
   tunnel: ["components/swarm/updates/tunnel.ts", `${NODES}/{tunnel.sh,record-tunnel.py}`],
-  dockerApi: ["components/swarm/docker-api/**", `${NODES}/docker-api.sh`, "commands/verbs/context.ts"],
+  dockerApi: [
+    "components/swarm/docker-api/**",
+    `${NODES}/{docker-api.sh,guard_restart.py}`,
+    "commands/verbs/context.ts",
+  ],
   swarmBackups: [
     "components/swarm/backup/**",
     `${NODES}/{backup.sh,take-backup.py,restore-backup.py,check_empty_swarm.py,jobs/restore.py}`,

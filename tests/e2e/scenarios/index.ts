@@ -30,6 +30,7 @@ import { DEPLOY } from "./commands/deploy";
 import { DEVELOPMENT_FILES } from "./commands/development-files";
 import { FORWARD } from "./commands/forward";
 import { LOGS } from "./commands/logs";
+import { MISHAPS } from "./commands/mishaps";
 import { STATUS } from "./commands/status/scenarios";
 import { TRUTHFUL_ALERTS } from "./commands/truthful-alerts";
 import { UNATTENDED } from "./commands/unattended";
@@ -54,6 +55,7 @@ import { FAULTS } from "./failures/repairs";
 import { REVERTS } from "./failures/reverts";
 import { BACKUPS } from "./failures/swarm-backups";
 import { WALKS } from "./failures/walks";
+import { CHECKED_CHANGES } from "./hosts/checked-changes";
 import { ENGINES } from "./hosts/engines";
 import { HOST_FIREWALLS } from "./hosts/host-firewalls";
 import { CLOUD_INITS, HOSTS } from "./hosts/hosts";
@@ -105,6 +107,7 @@ import { SECURITY } from "./security/security";
 import { ISOLATION } from "./stacks/isolation";
 import { LIKE_COMPOSE } from "./stacks/like-compose";
 import { LOCAL_PATHS } from "./stacks/local-paths";
+import { PORT_RANGE } from "./stacks/port-range";
 import { SPECS } from "./stacks/specs";
 import { STACK_CHANGES } from "./stacks/stack-changes";
 import { STACKS } from "./stacks/stacks";
@@ -161,6 +164,7 @@ export const GROUPS: readonly Group[] = [
   ...eachAbout(["boot"], ...INTERRUPTED_BOOTS),
   ...eachAbout(["joins", "removals", "dockerApi"], ...ENGINES),
   ...eachAbout(["rollouts"], ...ROLLOUTS),
+  about(["rollouts", "dockerApi", "joins"], CHECKED_CHANGES),
 
   // Failures
   about(["repair", "status"], ...REPAIR),
@@ -197,6 +201,7 @@ export const GROUPS: readonly Group[] = [
   about(["stacks", "releases"], ...STACKS),
   about(["compose", "releases"], ...STACK_CHANGES),
   about(["compose"], ...SPECS),
+  about(["releases", "rollouts"], PORT_RANGE),
   about(["compose"], ...LOCAL_PATHS),
   about(["compose", "commands", "logs"], ...LIKE_COMPOSE),
   ...eachAbout(["compose"], ...ISOLATION),
@@ -221,6 +226,7 @@ export const GROUPS: readonly Group[] = [
   // Commands
   about(["commands", "status", "ssh", "autolock"], ...COMMANDS.map(inLongGate)),
   about(["status"], STATUS),
+  about(["status", "volumeBackups"], MISHAPS),
   about(["logs"], ...LOGS),
   about(["deploy"], DEPLOY),
   about(["deploy", "stacks"], CONFIRMATION),

@@ -73,7 +73,7 @@ describe("the Docker API", () => {
     for (const name of NAMES) {
       const { create, update, delete: remove, triggers } = world.get(name).inputs;
       expect(create).toContain(
-        `\ntimeout 600 bash docker-api.sh ${name.slice("demo-".length, -"-docker-api".length)}`,
+        `\ntimeout 2220 bash docker-api.sh ${name.slice("demo-".length, -"-docker-api".length)}`,
       );
       // Without an `update` of its own a Command that has changed runs its `create` again.
       expect([name, update, remove]).toEqual([name, undefined, undefined]);
@@ -187,7 +187,7 @@ test.each([
   const world = await sharedCluster();
   for (const node of ["manager-0", "manager-1", "manager-2"]) {
     const { name, inputs, secrets } = world.get(`demo-${node}-${script}`);
-    expect(inputs.update).toMatch(new RegExp(`\ntimeout 600 bash ${script}\\.sh ${node}$`));
+    expect(inputs.update).toMatch(new RegExp(`\ntimeout \\d+ bash ${script}\\.sh ${node}$`));
     expect(sentTo(world, name)).toEqual({ WANTED: "off", CHANGE: "demo-managers-settings-id", ...more });
     expect(secrets.includes("stdin")).toBe(isHidden);
   }
