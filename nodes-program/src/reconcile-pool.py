@@ -78,11 +78,14 @@ def main(
     change = None
     if drained or pool.changes_labels():
         change = NodeChange(node, inspect_swarm(node), [pool.seen[node_id] for node_id in sorted(drained)])
+    allows_missing = allow_missing_replicas == "true"
+    # The checks of a change and of a repair may fail too.
+    locks_last = autolock == "true" and bool(change or reconcile)
     if role == "manager":
         # Checked before the settings: if the swarm were locked and this failed, its unlock key would be in no
         # output.
         require_reachable(pool, listen_port)
-        apply_settings(node, cert_hours, autolock, external_cas, allow_missing_replicas == "true")
+        apply_settings(node, cert_hours, "" if locks_last else autolock, external_cas, allows_missing)
         promote(pool, listen_port)
     else:
         demote_promoted(pool)
@@ -93,6 +96,8 @@ def main(
     if role == "manager":
         warn_of_removed_voters(node)
     verify_repair(pool, doubtful)
+    if locks_last:
+        apply_settings(node, cert_hours, autolock, external_cas, allows_missing)
     members = [*pool.seen.values(), *pool.others]
     print(json.dumps({"roles": {member["ID"]: member["Spec"]["Role"] for member in members}}))
 

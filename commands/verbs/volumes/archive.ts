@@ -10,7 +10,7 @@ import type { Session } from "../../remote/session";
 import { CONTROL } from "../../remote/ssh-files";
 import { ANONYMOUS, findAnonymous } from "./list";
 import { awaitStop, reportCompleted, type VolumeLock } from "./lock";
-import { awaitUsers } from "./start";
+import { awaitUsers, requireUsers } from "./start";
 import { openTar } from "./tar-input";
 import { archiveOutput, transfer } from "./transfer";
 
@@ -99,7 +99,10 @@ export async function exportData(
     await protectEarlierArchive(origin, " while its services are stopped");
     await send(origin, plan.writers);
     await manager.finish();
-    await awaitUsers(session, [name], "the archive is complete");
+
+    // The export has changed no data, and often rescues that of a broken service, so a script must go on.
+    const problem = await awaitUsers(session, [name]);
+    if (problem) report(`warning: the archive is complete, but ${problem}`);
   });
 }
 
@@ -179,5 +182,5 @@ export async function importData(
     await manager.response("done");
     report(`${name} is on ${target.name}`);
   }).finally(() => input.destroy());
-  await awaitUsers(session, [name]);
+  await requireUsers(session, [name]);
 }

@@ -22,7 +22,7 @@ import {
 import { type Contents, reportingContents } from "./contents";
 import { DownloadFailed, withDownloadAdvice } from "./failed-download";
 import { inspectData } from "./list";
-import { awaitUsers } from "./start";
+import { requireUsers } from "./start";
 import { backupTitle, download, isInside, namesByHostname, planSwap, replaceData, type Swap } from "./swap";
 
 /** A backup, the name that it is restored as, and the hostname of its node, if the user has chosen one. */
@@ -225,7 +225,7 @@ class Restore {
     reportMigrations(session, effects);
     reportOldPasswords(session, effects, awaited);
     // This comes last, because those hints are the usual remedies for a service that does not start.
-    await awaitUsers(session, names);
+    await requireUsers(session, names);
   }
 
   /** Returns the message of an error that has kept these items from being restored. */

@@ -9,7 +9,7 @@ from backups.leases import reload_services
 from cli.dialog import COMMAND, reply
 from client.inspect import inspect_swarm
 from model.health import STEADY_SECONDS, max_tasks_per_replica
-from model.service import Lifecycle, Service, Task
+from model.service import Lifecycle, Service, State, Task
 from model.spec import Restart
 from model.swarm import Node, Swarm
 from shared.progress import WAIT_SECONDS
@@ -26,19 +26,29 @@ class Start:
     healthy: set[str] = field(default_factory=set)
     # The services that have failed, each with the reason.
     failures: list[str] = field(default_factory=list)
+    # Those failures in which no container has seen the data, as with a missing image.
+    rejections: list[str] = field(default_factory=list)
 
 
 def await_users(names: Sequence[str]) -> None:
     """Waits for the servers that use these volumes or paths, and sends their failures to the CLI."""
     swarm = inspect_swarm(COMMAND)
     users = {user.name: user for name in names for user in swarm.users(name)}
-    servers = [user for _, user in sorted(users.items()) if is_server(user) and not lacks_data(swarm, user)]
+    servers = []
+    for name, user in sorted(users.items()):
+        if is_server(user) and (homeless := server_without_node(swarm, user)):
+            reply({"progress": f"{name} is not checked, because {homeless} has no node yet"})
+        elif is_server(user):
+            servers.append(user)
     if servers:
         reply({"progress": f"waiting for {', '.join(server.name for server in servers)} to start"})
 
     ended = {task.id for server in servers for task in server.tasks if task.has_ended}
     # An application may crash until its database has replayed its log.
-    reply({"failures": await_start(servers, ended, crash_seconds=WAIT_SECONDS).failures})
+    outcome = await_start(servers, ended, crash_seconds=WAIT_SECONDS)
+    for rejection in outcome.rejections:
+        reply({"progress": f"warning: Docker cannot start {rejection}"})
+    reply({"failures": [failure for failure in outcome.failures if failure not in outcome.rejections]})
 
 
 def is_server(service: Service) -> bool:
@@ -48,12 +58,13 @@ def is_server(service: Service) -> bool:
     return bool(service.live_tasks) and not runs_once
 
 
-def lacks_data(swarm: Swarm, service: Service) -> bool:
-    """Returns whether a service, or another server of its stack, has no node, as in the middle of a recovery.
-    An application cannot start while its database waits for the next import."""
+def server_without_node(swarm: Swarm, service: Service) -> Optional[str]:
+    """Returns the name of a service, or of another server in its stack, if it has no node. In the middle of a
+    recovery, an application cannot start while its database waits for the next import."""
     stack = swarm.services_of(service.spec.stack).values() if service.spec.stack else [service]
-    return any(
-        not swarm.available_nodes(other.spec.template.constraints) for other in filter(is_server, stack)
+    servers = filter(is_server, stack)
+    return next(
+        (other.name for other in servers if not swarm.available_nodes(other.spec.template.constraints)), None
     )
 
 
@@ -94,9 +105,13 @@ def await_start(
                 outcome.healthy.add(service.name)
             if len(steady) >= (service.spec.replicas if node else 1):
                 continue
-            may_recover = now - began < crash_seconds and bool(service.live_tasks)
+            is_rejected = {task.state for task in tasks if task.has_exited} == {State.REJECTED}
+            may_recover = now - began < crash_seconds and bool(service.live_tasks) and not is_rejected
             if (should_stop_waiting(service, tasks) and not may_recover) or now - began >= START_SECONDS:
-                outcome.failures.append(f"{service.name}: {failure_reason(service, tasks)}")
+                failure = f"{service.name}: {failure_reason(service, tasks)}"
+                outcome.failures.append(failure)
+                if is_rejected:
+                    outcome.rejections.append(failure)
             else:
                 pending.append(service)
         time.sleep(0.5)

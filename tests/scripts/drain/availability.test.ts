@@ -72,3 +72,17 @@ test.each([
   const { code, stderr } = await relabel(labels);
   expect([code, STOPS.test(stderr)]).toEqual([0, isNamed]);
 });
+
+test("the same update locks the swarm only after the drain has passed, so that the key reaches an output", async () => {
+  const host = twoWorkers().node("w0", { Role: "manager", Reachability: "reachable" });
+  const managers = (availability: "active" | "drain", AUTOLOCK: "true" | "false") =>
+    host.run("reconcile-pool", { ...variables("manager", roster({ nodeId: "w0", availability })), AUTOLOCK });
+  const isLocked = () => JSON.stringify(host.engine.swarm.Spec).includes('"AutoLockManagers":true');
+  await managers("active", "false");
+  host.engine.specs.add("web", { on: ["w0"] });
+  host.engine.specs.fateOf = () => "no room";
+  expect([(await managers("drain", "true")).code, isLocked()]).toEqual([1, false]);
+
+  host.engine.specs.remove("web");
+  expect([(await managers("drain", "true")).code, isLocked()]).toEqual([0, true]);
+});
