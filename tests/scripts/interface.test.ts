@@ -200,6 +200,7 @@ const OTHERS = [
   "guard_restart",
   "retry_certificates",
   "repair-engine",
+  "repair-leftovers",
   "repair-node",
   "report-containers",
   "save-files",

@@ -42,7 +42,7 @@ function withJob(host: FakeHost, hasRun = false): FakeHost {
     labels: { "digitalocean-swarm.job": "{}" },
     mode: { Replicated: { Replicas: 0 } },
   });
-  const Labels = { "digitalocean-swarm.state": JSON.stringify({ last_started: hasRun ? 1 : 0 }) };
+  const Labels = { "digitalocean-swarm.state": JSON.stringify({ handled: 1, last_started: hasRun ? 1 : 0 }) };
   host.engine.objects.configs.history = { ID: "history", Spec: { Name: "job-history-a5ffe0", Labels } };
   return host;
 }
