@@ -6,8 +6,9 @@ import type { Hazard } from "./hazard";
 /** A constraint that requires a node label. nodes-program/src/model/constraints.py has the whole grammar. */
 const NEEDS_LABEL = /^\s*node\.labels\.(?<name>\S+?)\s*==\s*(?<value>.*?)\s*$/i;
 
-export const constraintsOf = (service: unknown): string[] =>
-  listOf(treeOf(treeOf(treeOf(service).deploy).placement).constraints ?? []).map(String);
+/** Returns the constraints in a service's `deploy` section. */
+export const constraintsIn = (deploy: unknown): string[] =>
+  listOf(treeOf(treeOf(deploy).placement).constraints ?? []).map(String);
 
 /**
  * Returns a hazard for each service that needs a label which this update takes from the last node. The swarm would stop
@@ -15,8 +16,8 @@ export const constraintsOf = (service: unknown): string[] =>
  * @param lost - The result of `lostLabels`.
  */
 export function lostLabelHazards({ file }: Compose, lost: readonly string[]): Hazard[] {
-  return Object.entries(file.services).flatMap(([key, service]) =>
-    constraintsOf(service).flatMap(constraint => {
+  return Object.entries(file.services).flatMap(([key, { deploy }]) =>
+    constraintsIn(deploy).flatMap(constraint => {
       const { name = "", value = "" } = NEEDS_LABEL.exec(constraint)?.groups ?? {};
       if (!lost.includes(`${name}==${value.toLowerCase()}`)) return [];
 

@@ -20,7 +20,7 @@ import { listOf, treeOf } from "./compose/tree";
 import { connectionTo, type StackContext } from "./context";
 import type * as Deployments from "./deploy";
 import { parseDeploymentResult, type ServiceOutput } from "./deployment-result";
-import { constraintsOf } from "./placement";
+import { constraintsIn } from "./placement";
 import type * as Plans from "./plan";
 import { proxyStacks } from "./program-ingress";
 import { removal } from "./removal";
@@ -120,10 +120,10 @@ async function declaredServicesOf(stack: string, plan: Plans.Plan): Promise<Decl
   const compose = await known(plan.redacted);
   if (!compose) return undefined;
 
-  return Object.entries(compose.file.services).map(([name, service]) => ({
+  return Object.entries(compose.file.services).map(([name, { deploy, volumes = [] }]) => ({
     name: `${stack}_${name}`,
-    constraints: constraintsOf(service),
-    hasMounts: listOf(service.volumes ?? []).some(mount => treeOf(mount).type !== "tmpfs"),
+    constraints: constraintsIn(deploy),
+    hasMounts: listOf(volumes).some(mount => treeOf(mount).type !== "tmpfs"),
   }));
 }
 

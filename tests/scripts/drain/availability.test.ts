@@ -23,7 +23,7 @@ async function swarmWhere(fate: Fate, constraints: string[] = []): Promise<FakeH
   return host;
 }
 
-const STOPS = /warning: web stops, because this change leaves no active node/;
+const STOPS = "warning: web stops, because this change leaves no active node";
 const drain = (host: FakeHost) => host.run("reconcile-pool", poolWith("drain"));
 const availability = (host: FakeHost) => host.engine.node("w0").Spec.Availability;
 
@@ -56,7 +56,7 @@ test("it stays with allowMissingReplicas", async () => {
 test("it names a service that may run on no other node, and stays", async () => {
   const host = await swarmWhere("runs", ["node.id==w0"]);
   const { code, stderr } = await drain(host);
-  expect(stderr).toMatch(STOPS);
+  expect(stderr).toContain(STOPS);
   expect([code, availability(host)]).toEqual([0, "drain"]);
 });
 
@@ -70,7 +70,7 @@ test.each([
   await relabel({ tier: "web" });
   host.engine.specs.add("web", { constraints: ["node.labels.tier==web"] });
   const { code, stderr } = await relabel(labels);
-  expect([code, STOPS.test(stderr)]).toEqual([0, isNamed]);
+  expect([code, stderr.includes(STOPS)]).toEqual([0, isNamed]);
 });
 
 test("the same update locks the swarm only after the drain has passed, so that the key reaches an output", async () => {

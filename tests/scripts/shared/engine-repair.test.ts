@@ -172,7 +172,10 @@ describe("a container that has outlived its engine", () => {
     ["Docker lists it as running", host => host],
     [
       "it belongs to another engine",
-      host => [removeFolder(host), rmSync(host.path("runc"), { recursive: true })],
+      host => {
+        removeFolder(host);
+        rmSync(host.path("runc"), { recursive: true });
+      },
     ],
   ])("keeps running if %s", async (_, prepare) => {
     const host = hostWithDamaged().write("active", "");

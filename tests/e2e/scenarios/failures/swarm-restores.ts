@@ -87,7 +87,10 @@ async function jobAndPort(world: World, storage: Storage): Promise<void> {
     await onManager(world, `systemctl stop ${MINUTE}.timer`);
     const due = await deployJob(world, `http://${host}:${(ledger.address() as AddressInfo).port}/`);
     const restore = { identity: storage.key.identity, object: await takeBackup(world, storage) };
-    await world.eventually(900, "the job's time", () => Promise.resolve(assert.ok(Date.now() > due + 1000)));
+    await world.eventually(900, "the job's time", () => {
+      assert.ok(Date.now() > due + 1000);
+      return Promise.resolve();
+    });
     await runDueJobs(world);
     assert.equal(runs, 1);
 

@@ -7,9 +7,9 @@ import { must } from "../../faults/fault";
 import { DOMAIN, fileOf, server, visit } from "../../fixtures/ingress-app/app";
 import { Outside } from "../../fixtures/outside";
 import { awaiting } from "../../fixtures/public-images/images";
-import { say } from "../../runner/make-world";
-import { lastOfItsCluster, type Scenario } from "../../runner/scenario";
 import { SelectionPassed } from "../../runner/case-selection";
+import { say } from "../../runner/make-world";
+import { lastOfItsCluster } from "../../runner/scenario";
 import { failing, type World } from "../../runner/world";
 import { managers, workers } from "../cluster/configs";
 
@@ -112,7 +112,7 @@ async function runCases(world: World, outside: Outside): Promise<void> {
   if (world.selection.options.case) throw new SelectionPassed();
 }
 
-export const CHECKED_CHANGES: Scenario = lastOfItsCluster({
+export const CHECKED_CHANGES = lastOfItsCluster({
   name: "nodes: a label, a drain, the Docker API and `daemon` take no site down unnoticed",
   account: "new",
   async run(world) {
