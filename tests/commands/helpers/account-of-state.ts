@@ -88,6 +88,9 @@ export class AccountOfState {
     for (const { ipAddress, dropletId } of this.outputs(/:ReservedIpAssignment::/))
       set(`reserved_ips/${String(ipAddress)}`, { reserved_ip: { droplet: { id: dropletId } } });
 
+    const volumes = this.outputs(/:Volume::/).map(({ id, size }) => ({ id, size_gigabytes: size }));
+    set("volumes", { volumes });
+
     const firewalls: Values[] = [];
     set("firewalls", { firewalls });
     for (const saved of this.outputs(/:Firewall::/)) {
