@@ -24,9 +24,9 @@ def main(who: str, root: Path, does_engine_run: bool) -> None:
     except (RepairError, EngineError) as error:
         fail(
             who,
-            f"a container that Docker has forgotten may still write to its volumes: {error}. Reboot the node,"
-            " then run 'pulumi up' again. For a manager, first read 'Restart a manager safely' in"
-            " docs/operate.md",
+            f"a container that Docker has forgotten may still write to its volumes: {error}. For a manager,"
+            " first read 'Restart a manager safely' in docs/operate.md. Reboot the node, then run 'pulumi up'"
+            " again",
         )
     if not does_engine_run:
         discard_unstarted_tasks(root)

@@ -39,6 +39,10 @@ const HARMLESS: Readonly<Record<string, readonly string[]>> = {
     "Recover the files before you reboot the node",
     "Such files are lost if you reboot the node",
     "Do not restart Docker while it still works",
+    "Do not restart Docker on this manager",
+  ],
+  "`status` cannot see the fault, so the text first leads to the manual's check": [
+    "first read 'Restart a manager safely' in docs/operate.md. Reboot",
   ],
   "the caller tells `withSafeRestarts` what the advice restarts": [
     "droplet-action power-cycle ${dropletId}",

@@ -57,7 +57,7 @@ remove_stray_interfaces() {
     if error=$(ip link delete "$name" 2>&1); then
       say "removed the interface $name, which an earlier run of Docker has left"
     elif [[ $(overlay_interfaces) == *"$name"* ]]; then
-      say "warning: the interface $name on $NODE keeps the tasks of an overlay network from starting, and could not be removed: $error. Reboot that node"
+      say "warning: the interface $name on $NODE keeps the tasks of an overlay network from starting, and could not be removed: $error. For a manager, first read 'Restart a manager safely' in docs/operate.md. Reboot that node"
     fi
   done
 }

@@ -104,6 +104,7 @@ const EVERYTHING = {
     region: "fra1",
     prefix: "prod",
     schedule: "hourly",
+    startEmpty: "20270110T093000Z",
     restore: { identity: IDENTITY, object: "1" },
   },
   dockerApi: { renewal: 1 },
