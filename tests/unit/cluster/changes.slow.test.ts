@@ -233,10 +233,12 @@ function argsWith(values: Values): object {
   return args;
 }
 
-/** Returns the inputs of all resources. Those that Pulumi ignores in a resource that exists are left out, unless `all` is set. */
-function inputsOf({ resources }: Recording, all: boolean): string {
-  const lines = resources.map(({ type, name, inputs, ignoreChanges, replacementTrigger }) => {
-    const counts = ([key]: [string, unknown]) => all || !ignoreChanges.some(one => [key, "*"].includes(one));
+/** Returns the inputs of all resources, without those that Pulumi ignores in `update`. */
+function inputsOf({ resources }: Recording, update?: Recording): string {
+  const lines = resources.map(({ type, name, inputs, replacementTrigger }) => {
+    const { ignoreChanges = [] } =
+      update?.resources.find(one => one.type === type && one.name === name) ?? {};
+    const counts = ([key]: [string, unknown]) => !ignoreChanges.some(one => [key, "*"].includes(one));
     return JSON.stringify([type, name, replacementTrigger, Object.entries(inputs).filter(counts)]);
   });
   return lines.sort().join("\n");
@@ -259,8 +261,8 @@ async function effectOf(at: string, [value, always = {}, alongside = {}]: Edit):
   const { refusal } = await guarded(edited, answers);
   if (refusal !== undefined) return refusal.includes(at) ? "refused" : refusal;
   const next = await makeCluster(edited, { answers });
-  if (inputsOf(next, false) !== inputsOf(before, false)) return "applied";
-  return inputsOf(next, true) === inputsOf(before, true) ? "nothing" : "for new nodes";
+  if (inputsOf(next, next) !== inputsOf(before, next)) return "applied";
+  return inputsOf(next) === inputsOf(before) ? "nothing" : "for new nodes";
 }
 
 test("there is an edit for each argument", () => {
