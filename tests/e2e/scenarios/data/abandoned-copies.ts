@@ -54,12 +54,13 @@ export async function startsOnNoAbandonedCopy(world: World, cluster: object): Pr
   );
 
   // With `deleteData`, a running service returns to the abandoned copy. The copy that it leaves keeps its files.
-  await giveUp("again_rows");
+  // A copy that is in use again needs a new entry.
   for (const [node, content] of Object.entries({ "worker-0": "outdated", "worker-1": "current" })) {
+    await giveUp("again_rows");
     assert.match(await stack.deploy(file(onNode(node))), /starts on an abandoned copy of again_rows/);
     assert.equal(await read(), content);
+    await giveUp();
   }
-  await giveUp();
 
   // While the current copy exists, the stack returns to it, and a constraint to the other node gets a warning.
   await removeStack();
