@@ -8,11 +8,10 @@ from collections.abc import Collection
 from pathlib import Path
 
 from repair.probe import run_probes
-from shared.engine import Json
 from shared.listing import hostname_of
-from shared.pool import Pool
+from shared.pool import Pool, reconcile_of
 from shared.progress import fail, say
-from shared.swarm import AVAILABILITY_LABEL, MEMBERSHIP, labels_of, name_of
+from shared.swarm import MEMBERSHIP, name_of
 
 # Has a file for each pool whose repair has not passed yet, with the earlier values of `swarm.reconcile`.
 UNVERIFIED = Path(MEMBERSHIP).with_name("unverified-repairs")
@@ -85,8 +84,3 @@ def find_failures(who: str, node_ids: Collection[str]) -> str:
 
 def record_of(pool: Pool) -> Path:
     return UNVERIFIED / f"{pool.role}-{pool.name}"
-
-
-def reconcile_of(node: Json) -> str:
-    """Returns the value of `swarm.reconcile` that was last applied to a node."""
-    return labels_of(node["Spec"]).get(AVAILABILITY_LABEL, "").partition(" ")[2]

@@ -58,6 +58,11 @@ def given_availability(wanted: Wanted, reconcile: str) -> str:
     return f"{wanted.availability} {reconcile}" if reconcile else wanted.availability
 
 
+def reconcile_of(node: Json) -> str:
+    """Returns the value of `swarm.reconcile` that was last applied to a node."""
+    return labels_of(node["Spec"]).get(AVAILABILITY_LABEL, "").partition(" ")[2]
+
+
 class Pool:
     """The nodes of a pool. One process sees all of them in one look, and changes them, whatever their
     number."""
@@ -125,8 +130,7 @@ class Pool:
 
     def is_to_be_put_back(self, node: Wanted) -> bool:
         """Returns whether this value of swarm.reconcile is new to a node."""
-        given = labels_of(self.seen[node.id]["Spec"]).get(AVAILABILITY_LABEL, "")
-        return self.reconcile != "" and given.partition(" ")[2] != self.reconcile
+        return self.reconcile != "" and reconcile_of(self.seen[node.id]) != self.reconcile
 
     def to_be_drained(self) -> set[str]:
         """Returns the IDs of the nodes that `update` will drain."""
